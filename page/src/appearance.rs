@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 
-use crate::page::Page;
+use crate::context::Context;
 use crate::{dom, url};
 use orrery_i18n::Lang;
 
@@ -18,9 +18,9 @@ pub fn follow_color_scheme(dark: RwSignal<bool>) {
 }
 
 /// Keeps the root element's attributes and the URL in sync with the page state.
-pub fn sync_url(page: Page) {
+pub fn sync_url(cx: Context) {
     Effect::new(move |before: Option<Lang>| {
-        let lang = page.lang.get();
+        let lang = cx.lang.get();
         dom::set_root("lang", lang.tag());
         if before.is_some_and(|before| before != lang) {
             url::write(&[("lang", Some(lang.tag()))], false);
@@ -28,7 +28,7 @@ pub fn sync_url(page: Page) {
         lang
     });
     Effect::new(move |before: Option<bool>| {
-        let dark = page.dark.get();
+        let dark = cx.dark.get();
         let theme = if dark { "dark" } else { "light" };
         dom::set_root("data-theme", theme);
         let is_chosen = dark != dom::media(DARK_SCHEME) || !url::param("theme").is_empty();
@@ -38,11 +38,11 @@ pub fn sync_url(page: Page) {
         dark
     });
     Effect::new(move |before: Option<()>| {
-        page.centre.track();
-        let table = page.layout.as_table.get();
+        cx.centre.track();
+        let table = cx.layout.as_table.get();
         // In an embed, `view` lists the available panes, not the visible one.
-        if before.is_some() && !page.mode.is_embed() {
-            url::write(&[("view", url::view_name(page)), ("as", table.then_some("table"))], false);
+        if before.is_some() && !cx.mode.is_embed() {
+            url::write(&[("view", url::view_name(cx)), ("as", table.then_some("table"))], false);
         }
     });
 }

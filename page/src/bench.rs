@@ -19,8 +19,15 @@ use orrery_view::pod::PodView;
 use orrery_view::raft::SandboxMembers;
 use orrery_view::subject::ObjectId;
 
-use super::page::{Centre, Page};
+use super::page::Centre;
 use super::{dom, keystrokes};
+use crate::context::feature_context;
+
+feature_context! {
+    BenchContext {
+        raft: crate::raft::RaftState,
+    }
+}
 
 /// Frame-time benchmarks, each with its number of standalone etcd members (`None`: a full cluster).
 const FRAME_NAMES: [(&str, Option<u8>); 8] = [
@@ -69,7 +76,7 @@ const PUT_FRAMES: usize = 20;
 
 /// The benchmarks that remain to be run.
 struct BenchRun {
-    page: Page,
+    cx: BenchContext,
     frames: std::vec::IntoIter<(&'static str, Option<u8>)>,
     names: std::vec::IntoIter<String>,
     engine: Remote,
@@ -78,7 +85,7 @@ struct BenchRun {
 
 /// A frame-time benchmark in progress: main-thread milliseconds per frame, and the run to resume.
 struct FrameSamples {
-    page: Page,
+    cx: BenchContext,
     name: &'static str,
     members: Option<u8>,
     spent_ms: Vec<f64>,
@@ -92,7 +99,7 @@ fn requested() -> Option<String> {
 }
 
 /// Runs the benchmarks named in the URL. Must be called before the page requests its first frame.
-pub fn start(page: Page, engine: Remote) {
+pub fn start(cx: BenchContext, engine: Remote) {
     let Some(requested) = requested() else { return };
     let mut names: Vec<String> =
         requested.split(',').filter(|name| !name.is_empty()).map(Into::into).collect();
@@ -110,8 +117,7 @@ pub fn start(page: Page, engine: Remote) {
     let is_requested = |(name, _): &(&str, _)| names.iter().any(|requested| requested == name);
     let frames: Vec<_> = FRAME_NAMES.into_iter().filter(is_requested).collect();
     names.retain(|name| FRAME_NAMES.iter().all(|(frames, _)| frames != name));
-    let run =
-        BenchRun { page, frames: frames.into_iter(), names: names.into_iter(), engine, output };
+    let run = BenchRun { cx, frames: frames.into_iter(), names: names.into_iter(), engine, output };
     run.run_next();
 }
 
@@ -128,24 +134,24 @@ impl BenchRun {
 
     fn run_next(mut self) {
         if let Some((name, members)) = self.frames.next() {
-            let page = self.page;
+            let cx = self.cx;
             if let Some(members) = members {
-                page.raft.is_real_time.set(true);
-                page.centre.set(Centre::Raft);
+                cx.raft.is_real_time.set(true);
+                cx.centre.set(Centre::Raft);
                 // The sandbox opens only once its view has rendered.
                 set_timeout(
-                    move || page.send(Intent::Troupe(SandboxMembers::Alone(members))),
+                    move || cx.send(Intent::Troupe(SandboxMembers::Alone(members))),
                     Duration::from_millis(200),
                 );
             }
-            page.send(Intent::Zoom(None));
+            cx.send(Intent::Zoom(None));
             if has_cards(name) {
                 let users =
                     if name == PLOT_FRAMES { "$ traffic start cards\nwait 20s\n" } else { "" };
-                page.send(Intent::Open(format!("{CARDS}{users}")));
+                cx.send(Intent::Open(format!("{CARDS}{users}")));
             }
             let frames =
-                FrameSamples { page, name, members, spent_ms: Vec::new(), pending: Some(self) };
+                FrameSamples { cx, name, members, spent_ms: Vec::new(), pending: Some(self) };
             return watch_frames(StoredValue::new_local(frames));
         }
         let Some(name) = self.names.next() else { return self.write("done") };
@@ -154,10 +160,10 @@ impl BenchRun {
             return self.schedule_next();
         }
         if name == KEYSTROKE {
-            let page = self.page;
+            let cx = self.cx;
             // The Raft view, in which the frame benchmarks end, has no editor.
-            page.show_view(Centre::Map);
-            return keystrokes::measure(page, self.engine.benchmarks(), move |samples| {
+            cx.show_view(Centre::Map);
+            return keystrokes::measure(cx.to(), self.engine.benchmarks(), move |samples| {
                 let p95 = match samples {
                     [] => f64::INFINITY,
                     _ => self.engine.percentile(samples, 95),
@@ -192,10 +198,10 @@ fn has_cards(name: &str) -> bool {
 }
 
 /// Returns a pod of `CARDS`, once that script has run.
-fn card_pod(page: Page) -> Option<ObjectId> {
-    let is_busy = page.store.loading.get_untracked().is_some()
-        || page.store.clock.with_untracked(|it| it.seeking_percent.is_some());
-    page.store.picture.with_value(|picture| {
+fn card_pod(cx: BenchContext) -> Option<ObjectId> {
+    let is_busy = cx.store.loading.get_untracked().is_some()
+        || cx.store.clock.with_untracked(|it| it.seeking_percent.is_some());
+    cx.store.picture.with_value(|picture| {
         picture
             .pods
             .values()
@@ -207,37 +213,37 @@ fn card_pod(page: Page) -> Option<ObjectId> {
 fn on_frame(frames: StoredValue<FrameSamples, LocalStorage>, spent_ms: f64) {
     let counted = frames.try_update_value(|frames| {
         let has_traffic = frames.name == TRAFFIC_FRAMES;
-        let is_waiting = has_traffic && !frames.page.store.traffic.is_on.get_untracked()
-            || has_cards(frames.name) && card_pod(frames.page).is_none();
+        let is_waiting = has_traffic && !frames.cx.store.traffic.is_on.get_untracked()
+            || has_cards(frames.name) && card_pod(frames.cx).is_none();
         frames.spent_ms.truncate(if is_waiting { 1 } else { usize::MAX });
         frames.spent_ms.push(spent_ms);
-        (frames.page, frames.members, has_traffic, frames.spent_ms.len())
+        (frames.cx, frames.members, has_traffic, frames.spent_ms.len())
     });
-    let Some((page, members, has_traffic, count)) = counted else { return };
-    let run = |line: &str| page.send(Intent::Run(line.to_owned()));
+    let Some((cx, members, has_traffic, count)) = counted else { return };
+    let run = |line: &str| cx.send(Intent::Run(line.to_owned()));
     let name = frames.with_value(|frames| frames.name);
     if members.is_none() && count == STARTUP_FRAMES {
         let has_users = has_traffic || name == PLOT_FRAMES;
-        page.centre.set(if has_users { Centre::App } else { Centre::Map });
+        cx.centre.set(if has_users { Centre::App } else { Centre::Map });
         if matches!(name, CARD_FRAMES | PLOT_FRAMES) {
-            page.store.focus.update(|focus| _ = focus.set("only", CARD_PARTS));
+            cx.store.focus.update(|focus| _ = focus.set("only", CARD_PARTS));
         }
     }
     match (members, count) {
         (None, STARTUP_FRAMES) if has_cards(name) => {
-            page.send(Intent::Zoom(card_pod(page).filter(|_| name == CLOSE_UP_FRAMES)));
-            page.send(Intent::Play);
+            cx.send(Intent::Zoom(card_pod(cx).filter(|_| name == CLOSE_UP_FRAMES)));
+            cx.send(Intent::Play);
         }
         (None, 1 | WARMUP_FRAMES) if has_cards(name) => {}
         (None, 1) if has_traffic => {
             run(TRAFFIC);
-            page.send(Intent::Play);
+            cx.send(Intent::Play);
         }
         (None, WARMUP_FRAMES) if has_traffic => run(ROLLOUT),
-        (None, 1) | (Some(_), STARTUP_FRAMES) => page.send(Intent::Play),
+        (None, 1) | (Some(_), STARTUP_FRAMES) => cx.send(Intent::Play),
         (None, WARMUP_FRAMES) => run(WORKLOAD),
         (_, count) if count == WARMUP_FRAMES + FRAMES => {
-            page.send(Intent::Pause);
+            cx.send(Intent::Pause);
             frames.update_value(finish);
         }
         (Some(_), count) if count > WARMUP_FRAMES && count.is_multiple_of(PUT_FRAMES) => run(PUT),

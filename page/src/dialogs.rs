@@ -2,12 +2,13 @@
 
 use leptos::prelude::*;
 
+use crate::context::{context, feature_context};
 use crate::derived::distinct;
 use crate::dom;
 use crate::download::DownloadDialog;
 use crate::export_import::ExportImportDialog;
 use crate::operations::SetImageDialog;
-use crate::page::{Dialog, page};
+use crate::page::Dialog;
 use crate::share::ShareDialog;
 use crate::stress::StressDialog;
 use crate::teaching::{check_dialog, goals_dialog, grades_dialog, hand_in_dialog, scorm_dialog};
@@ -17,6 +18,12 @@ use crate::widgets::{Button, Modal};
 use crate::workspace::{NewClusterDialog, recent_dialog};
 use orrery_i18n::{Texts, chrome};
 
+feature_context! {
+    DialogsContext {
+        workspace: crate::workspace::WorkspaceState,
+    }
+}
+
 /// The value of the `text` query parameter and of `data-text` that enables large text, for
 /// projectors.
 const LARGE: &str = "large";
@@ -24,16 +31,16 @@ const LARGE: &str = "large";
 /// Renders the open dialog, if any.
 #[component]
 pub fn Dialogs() -> impl IntoView {
-    let page = page();
+    let cx: DialogsContext = context();
     // A link that was taken earlier would open the cluster that is being replaced.
-    let can_share = distinct(move || page.workspace.get().is_some_and(|it| !it.is_in_transition()));
+    let can_share = distinct(move || cx.workspace.get().is_some_and(|it| !it.is_in_transition()));
     move || {
-        if let Some(request) = page.store.download.get() {
+        if let Some(request) = cx.store.download.get() {
             return Some(view! { <DownloadDialog request=request/> }.into_any());
         }
         // The dialogs that need the engine open once it has loaded.
-        let workspace = || page.workspace.get();
-        Some(match page.dialog.get()? {
+        let workspace = || cx.workspace.get();
+        Some(match cx.dialog.get()? {
             Dialog::Help => view! { <HelpDialog/> }.into_any(),
             Dialog::SetImage(id, current) => view! { <SetImageDialog id current/> }.into_any(),
             _ if workspace().is_none() => return None,
@@ -41,12 +48,12 @@ pub fn Dialogs() -> impl IntoView {
             Dialog::NewCluster => view! { <NewClusterDialog workspace=workspace()?/> }.into_any(),
             Dialog::ExportImport => view! { <ExportImportDialog/> }.into_any(),
             Dialog::Stress => view! { <StressDialog/> }.into_any(),
-            Dialog::Goals => untrack(|| goals_dialog(page))?,
-            Dialog::CheckLesson => check_dialog(page)?,
+            Dialog::Goals => untrack(|| goals_dialog(cx.to()))?,
+            Dialog::CheckLesson => check_dialog(cx.to())?,
             Dialog::HandIn => hand_in_dialog(workspace()?),
             Dialog::Recent => recent_dialog(workspace()?),
             Dialog::Grades => grades_dialog(workspace()?),
-            Dialog::Scorm => scorm_dialog(page),
+            Dialog::Scorm => scorm_dialog(cx.to()),
             Dialog::Share => view! { <ShareDialog workspace=workspace()?/> }.into_any(),
         })
     }
@@ -77,7 +84,7 @@ const SHORTCUTS: [Shortcut; 17] = [
 
 #[component]
 fn HelpDialog() -> impl IntoView {
-    let page = page();
+    let cx: DialogsContext = context();
     let title = label(&chrome::KEYS_TITLE);
     let large = RwSignal::new(dom::root_is("data-text", LARGE));
     Effect::new(move || {
@@ -94,13 +101,13 @@ fn HelpDialog() -> impl IntoView {
     };
     view! {
         <Modal title=title>
-            <Button on_click=move |_| crate::manual::open(page)>
+            <Button on_click=move |_| crate::manual::open(*cx)>
                 {t(&orrery_i18n::manual::OPEN)}
             </Button>
             <Switch id="large-text" label=&chrome::LARGE_TEXT state=large/>
             <p class="keys__note">{t(&chrome::KEYS_SCOPE)}</p>
             <dl class="keys">{SHORTCUTS.iter().map(line).collect_view()}</dl>
-            <Switch id="single-keys" label=&chrome::KEYS_SWITCH state=page.single_keys/>
+            <Switch id="single-keys" label=&chrome::KEYS_SWITCH state=cx.single_keys/>
             <p class="keys__note">{t(&chrome::ABOUT)}</p>
         </Modal>
     }

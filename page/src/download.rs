@@ -9,8 +9,8 @@ use js_sys::{Array, Function, Reflect, Uint8Array};
 use leptos::prelude::*;
 use wasm_bindgen::{JsCast, JsValue};
 
+use crate::context::{Context, context};
 use crate::dom::{self, call, get, invoke};
-use crate::page::page;
 use crate::text::t;
 use crate::widgets::{Button, ButtonKind, Modal};
 use orrery_i18n::{chrome, manifests};
@@ -23,7 +23,7 @@ const TIMEOUT: Duration = Duration::from_secs(60);
 /// Asks the user to confirm the host, then fetches the file. Closing the dialog cancels.
 #[component]
 pub fn DownloadDialog(request: DownloadRequest) -> impl IntoView {
-    let page = page();
+    let cx: Context = context();
     let DownloadRequest { url, source, host, is_confirmed, bytes_max } = request;
     let constructor: Function = get(&window(), "AbortController").unchecked_into();
     let controller = Reflect::construct(&constructor, &Array::new()).unwrap_or_default();
@@ -33,7 +33,7 @@ pub fn DownloadDialog(request: DownloadRequest) -> impl IntoView {
     // The state is gone once the dialog has closed, and a late result is then dropped.
     let finish = move |result| {
         if let Some(url) = state.try_with_value(|(url, ..)| url.clone()) {
-            page.send(Intent::Downloaded { url, result });
+            cx.send(Intent::Downloaded { url, result });
         }
     };
     let is_running = RwSignal::new(false);
@@ -50,8 +50,8 @@ pub fn DownloadDialog(request: DownloadRequest) -> impl IntoView {
     }
     let cancel = move || finish(Err(DownloadFailure::Declined));
     let title = move || match is_running.get() {
-        true => manifests::DOWNLOADING[page.lang.get()].to_owned(),
-        false => manifests::DOWNLOAD_TITLE[page.lang.get()].to_owned(),
+        true => manifests::DOWNLOADING[cx.lang.get()].to_owned(),
+        false => manifests::DOWNLOAD_TITLE[cx.lang.get()].to_owned(),
     };
     view! {
         <Modal title=Signal::derive(title) on_close=move |()| cancel()>

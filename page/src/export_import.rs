@@ -2,11 +2,17 @@
 
 use leptos::prelude::*;
 
+use crate::context::{context, feature_context};
 use crate::dom;
-use crate::page::page;
 use crate::text::{label, t};
 use crate::widgets::{Button, ButtonKind, Modal};
 use orrery_i18n::chrome;
+
+feature_context! {
+    ExportImportContext {
+        workspace: crate::workspace::WorkspaceState,
+    }
+}
 
 /// The name of the downloaded script.
 const FILE: &str = "orrery.sh";
@@ -14,10 +20,10 @@ const FILE: &str = "orrery.sh";
 /// The cluster as a shell script, and a field for pasting `kubectl get` output.
 #[component]
 pub fn ExportImportDialog() -> impl IntoView {
-    let page = page();
+    let cx: ExportImportContext = context();
     let title = label(&chrome::PORTABLE_TITLE);
     let script = RwSignal::new(None);
-    page.fetch(|host| host.export(), Box::new(move |text| _ = script.try_set(Some(text))));
+    cx.fetch(|host| host.export(), Box::new(move |text| _ = script.try_set(Some(text))));
     view! {
         <Modal title=title>
             {move || script.get().map(|script| view! { <ExportSection script=script/> })}
@@ -29,12 +35,12 @@ pub fn ExportImportDialog() -> impl IntoView {
 /// The export script, with copy and download buttons.
 #[component]
 fn ExportSection(script: String) -> impl IntoView {
-    let page = page();
+    let cx: ExportImportContext = context();
     let script = StoredValue::new(script);
     // A toast would be behind the dialog.
     let result = RwSignal::new("");
     let copy = move |_| {
-        let lang = page.lang.get_untracked();
+        let lang = cx.lang.get_untracked();
         dom::copy(&script.get_value(), move |is_copied| {
             result.try_set(if is_copied {
                 chrome::COPIED[lang]
@@ -65,11 +71,11 @@ fn ExportSection(script: String) -> impl IntoView {
 /// A text area for importing objects from a real cluster.
 #[component]
 fn ImportSection() -> impl IntoView {
-    let page = page();
+    let cx: ExportImportContext = context();
     let text = RwSignal::new(String::new());
     let import = move |_| {
-        page.dialog.set(None);
-        if let Some(workspace) = page.workspace.get_untracked() {
+        cx.dialog.set(None);
+        if let Some(workspace) = cx.workspace.get_untracked() {
             workspace.import(text.get_untracked());
         }
     };

@@ -11,8 +11,14 @@ use orrery_protocol::pace::Pace;
 use std::time::Duration;
 
 use super::dom;
-use super::page::Page;
 use super::store::set_if_changed;
+use crate::context::feature_context;
+
+feature_context! {
+    FrameContext {
+        engine: crate::engine::Engine,
+    }
+}
 
 /// How long an open request waits for an animation frame. A browser gives none to an embed that is
 /// out of view.
@@ -29,14 +35,14 @@ pub struct Frame {
 }
 
 /// Schedules a frame unless one is already scheduled.
-pub fn wake(page: Page) {
-    page.engine.frame.try_update_value(|state| {
+pub fn wake(cx: FrameContext) {
+    cx.engine.frame.try_update_value(|state| {
         if state.animation_frame.is_none() {
-            let run = move || tick(page, false);
+            let run = move || tick(cx, false);
             state.animation_frame = request_animation_frame_with_handle(run).ok();
         }
-        if state.timeout.is_none() && page.engine.open_requests.get_value() > 0 {
-            let run = move || tick(page, true);
+        if state.timeout.is_none() && cx.engine.open_requests.get_value() > 0 {
+            let run = move || tick(cx, true);
             state.timeout = set_timeout_with_handle(run, FRAME_TIMEOUT).ok();
         }
     });
@@ -46,34 +52,34 @@ fn has_time(start_ms: f64, budget: Duration) -> bool {
     dom::now_ms() - start_ms < budget.as_secs_f64() * 1000.0
 }
 
-fn tick(page: Page, is_unseen: bool) {
+fn tick(cx: FrameContext, is_unseen: bool) {
     let start = dom::now_ms();
-    let Some(mut state) = page.engine.frame.try_update_value(std::mem::take) else {
+    let Some(mut state) = cx.engine.frame.try_update_value(std::mem::take) else {
         return;
     };
     state.animation_frame.take().inspect(AnimationFrameRequestHandle::cancel);
     state.timeout.take().inspect(TimeoutHandle::clear);
     let elapsed_ms = state.last_ms.map_or(0.0, |last| (start - last).max(0.0));
     let elapsed = Duration::from_micros((elapsed_ms * 1000.0) as u64);
-    let speed = page.engine.with_host(|host| host.speed());
-    if is_unseen || page.engine.is_catching_up() {
+    let speed = cx.engine.with_host(|host| host.speed());
+    if is_unseen || cx.engine.is_catching_up() {
         state.pace.begin_long(elapsed, speed);
     } else {
         state.pace.begin(elapsed, speed);
-        if page.store.is_large.get_untracked() {
+        if cx.store.is_large.get_untracked() {
             state.pace.hurry(speed);
         }
     }
     let has_time = |pace: &Pace, slice: Slice| has_time(start, pace.share(slice.is_loading));
-    let busy = page.engine.with_host(|host| state.pace.run(host, &has_time)).has_more_work();
-    let is_playing = page.engine.with_host(|host| host.speed()).is_some();
-    let keep_running = busy || is_playing && !untrack(|| crate::stress::holds_cluster(page));
+    let busy = cx.engine.with_host(|host| state.pace.run(host, &has_time)).has_more_work();
+    let is_playing = cx.engine.with_host(|host| host.speed()).is_some();
+    let keep_running = busy || is_playing && !untrack(|| crate::stress::holds_cluster(cx.to()));
     state.last_ms = keep_running.then_some(start);
     let reached = speed.and_then(|speed| state.pace.shortfall(speed));
-    set_if_changed(page.engine.actual_speed, reached);
-    page.engine.frame.set_value(state);
-    page.drain();
-    if keep_running || page.engine.waits_for_worker() {
-        wake(page);
+    set_if_changed(cx.engine.actual_speed, reached);
+    cx.engine.frame.set_value(state);
+    cx.drain();
+    if keep_running || cx.engine.waits_for_worker() {
+        wake(cx);
     }
 }

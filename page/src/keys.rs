@@ -7,8 +7,16 @@ use orrery_ui_model::keys::{Area, KeyAction, Press, action, latin_key};
 use orrery_view::geometry::roving::Direction;
 
 use super::dom;
-use super::page::{Dialog, Page};
+use super::page::Dialog;
 use crate::close_up::leave_zoom;
+use crate::context::feature_context;
+
+feature_context! {
+    KeysContext {
+        learn: crate::learn::LearnState,
+        timebar: crate::timebar::TimeBarState,
+    }
+}
 
 /// A key action that the focused component must handle itself.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -21,7 +29,7 @@ pub enum LocalAction {
 
 /// Makes the keys for stepping, playing and help work wherever nothing is being typed, and Escape
 /// end a comparison or a close-up.
-pub fn listen(page: Page) {
+pub fn listen(cx: KeysContext) {
     const TYPING: &str = "input:not([type=checkbox], [type=range]), textarea, select, \
         [contenteditable], dialog, .menu";
     dom::listen("keydown", move |event: KeyboardEvent| {
@@ -29,56 +37,56 @@ pub fn listen(page: Page) {
             return;
         }
         let is_shortcut = match latin_key(event.key(), &event.code()).as_str() {
-            "Escape" if page.store.comparison.with_untracked(Option::is_none) => {
-                return leave_zoom(page);
+            "Escape" if cx.store.comparison.with_untracked(Option::is_none) => {
+                return leave_zoom(cx.to());
             }
-            "Escape" => return page.end_comparison(),
+            "Escape" => return cx.end_comparison(),
             "?" => true,
-            _ if page.learn.is_open.get_untracked() => false,
+            _ if cx.learn.is_open.get_untracked() => false,
             // Space activates any other element that has the focus.
             " " => dom::closest(&event, "body, #centre").map(Into::into) == event.target(),
             key => matches!(key, "," | "." | "k" | "K"),
         };
         if is_shortcut {
-            press(page, Area::Timeline, &event, |_| ());
+            press(cx, Area::Timeline, &event, |_| ());
         }
     });
 }
 
 /// Handles a key press in `area`, passing component-specific actions to `local`.
-pub fn press(page: Page, area: Area, event: &KeyboardEvent, local: impl FnOnce(LocalAction)) {
+pub fn press(cx: KeysContext, area: Area, event: &KeyboardEvent, local: impl FnOnce(LocalAction)) {
     let key = latin_key(event.key(), &event.code());
     let press = Press {
         key: &key,
         shift: event.shift_key(),
         modified: event.ctrl_key() || event.alt_key() || event.meta_key(),
     };
-    let single = page.single_keys.get_untracked();
-    let key_action = page.store.clock.with_untracked(|clock| {
-        page.store.lanes.with_untracked(|lanes| action(press, area, single, clock, lanes))
+    let single = cx.single_keys.get_untracked();
+    let key_action = cx.store.clock.with_untracked(|clock| {
+        cx.store.lanes.with_untracked(|lanes| action(press, area, single, clock, lanes))
     });
     let Some(key_action) = key_action else {
         return;
     };
-    if key_action == KeyAction::Deselect && page.selected.with_untracked(Option::is_none) {
+    if key_action == KeyAction::Deselect && cx.selected.with_untracked(Option::is_none) {
         // With nothing to deselect, let the event propagate to an ancestor.
         return;
     }
     event.prevent_default();
     event.stop_propagation();
-    let extent = page.store.lanes.with_untracked(|lanes| lanes.extent());
-    let now = page.store.clock.with_untracked(|clock| clock.time);
+    let extent = cx.store.lanes.with_untracked(|lanes| lanes.extent());
+    let now = cx.store.clock.with_untracked(|clock| clock.time);
     match key_action {
-        KeyAction::Send(intent) => page.send(intent),
+        KeyAction::Send(intent) => cx.send(intent),
         KeyAction::Move(direction) => local(LocalAction::Move(direction)),
         KeyAction::Menu => local(LocalAction::Menu),
-        KeyAction::Help => page.dialog.set(Some(Dialog::Help)),
+        KeyAction::Help => cx.dialog.set(Some(Dialog::Help)),
         KeyAction::Zoom(zoom_in) => {
-            page.timebar.window.update(|window| *window = window.zoomed(zoom_in, now, extent));
+            cx.timebar.window.update(|window| *window = window.zoomed(zoom_in, now, extent));
         }
         KeyAction::Pan(right) => {
-            page.timebar.window.update(|window| *window = window.panned(right, extent))
+            cx.timebar.window.update(|window| *window = window.panned(right, extent))
         }
-        KeyAction::Deselect => page.send(orrery_ui_model::intent::Intent::Select(None)),
+        KeyAction::Deselect => cx.send(orrery_ui_model::intent::Intent::Select(None)),
     }
 }

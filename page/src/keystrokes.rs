@@ -9,8 +9,14 @@ use gloo_timers::future::sleep;
 use leptos::prelude::*;
 
 use super::dom;
-use super::page::Page;
+use crate::context::feature_context;
 use orrery_protocol::remote::Benchmarks;
+
+feature_context! {
+    KeystrokesContext {
+        editor: crate::editor::EditorState,
+    }
+}
 
 /// Time allowed for CodeMirror, which displays the diagnostics, to load after the first paint.
 const EDITOR_LOAD_DELAY: Duration = Duration::from_secs(3);
@@ -19,7 +25,7 @@ const WARMUP_KEYS: usize = 20;
 const KEY_INTERVAL: Duration = Duration::from_millis(50);
 
 /// Types into the editor and reports the latency of each keystroke, in milliseconds.
-pub fn measure(page: Page, input: Benchmarks, report: impl FnOnce(&[f64]) + 'static) {
+pub fn measure(cx: KeystrokesContext, input: Benchmarks, report: impl FnOnce(&[f64]) + 'static) {
     // The time of the last key press; `None` once its result has been displayed.
     let pressed_ms = StoredValue::new(None::<f64>);
     let spent_ms = StoredValue::new(Vec::new());
@@ -31,11 +37,11 @@ pub fn measure(page: Page, input: Benchmarks, report: impl FnOnce(&[f64]) + 'sta
         }
     };
     Effect::new(move || {
-        page.store.review.track();
+        cx.store.review.track();
         // The microtask runs after the effects that render the diagnostics.
         queue_microtask(record_sample);
     });
-    page.editor.files.open("shops.yaml".into(), input.manifest);
+    cx.editor.files.open("shops.yaml".into(), input.manifest);
     leptos::task::spawn_local(async move {
         sleep(EDITOR_LOAD_DELAY).await;
         // Move the cursor to the first error. Without a problem to click, the result is infinite.

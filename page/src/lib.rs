@@ -4,7 +4,7 @@
 //! for each user action, and read signals from [`store`]. There is one signal per object, so a
 //! change to one pod updates only that pod's element.
 //!
-//! - `page`: the engine's handle and each feature's state, provided as a context.
+//! - `page`: the engine's handle and each feature's state; `context`: what a feature may use of it.
 //! - `engine`: loads the engine, a second WebAssembly module; `startup`: when that happens.
 //! - `workspace`: saves and restores the user's work; `embed`: embedded mode; `share`: links.
 //! - `storage`: what is kept on the device.
@@ -21,6 +21,7 @@
 //! - `map` is the only picture of the cluster, also in `compare`, and its stylesheets place its
 //!   parts. A large one updates less often than the clock, and redraws some zones in each frame.
 //!   Without a worker, the page lowers its frame rate to seek or to play a large cluster fast.
+//! - `map::motion` draws the beats of a `story`, and `centre::caption` its sentence.
 //! - `app` is the only picture of traffic, and `pod_card` of a pod. A view closure that runs again
 //!   sets every attribute below it, so `pod_card::render` compares two trees and changes only what
 //!   differs. `close_up` takes the center's place while a pod or a component is zoomed.
@@ -31,10 +32,11 @@
 //!
 //! # Downloads
 //!
-//! `index.html` downloads the page and the examples, then the engine, compiling while streaming,
-//! and offers a retry when a required download fails. The code editor comes once the cluster has
-//! caught up, or when its plain text area gets the focus. The API's field descriptions come with
-//! the first saved session, or the first input that contains `explain`.
+//! `index.html` downloads the page and the examples, then the engine, compiling while streaming.
+//! It shows the progress, and offers a retry when a required download stalls or fails. Meanwhile
+//! the example's story plays from a recording. The code editor comes once the cluster has caught
+//! up, or when its plain text area gets the focus. The API's field descriptions come with the first
+//! saved session, or the first input that contains `explain`.
 //!
 //! `examples/` comes in parts, so editing a lesson compiles nothing: the manifests with the page,
 //! the lessons' titles with the engine, and a lesson's script and one language when it opens
@@ -57,6 +59,7 @@ mod centre;
 mod close_up;
 mod compare;
 mod console;
+mod context;
 mod derived;
 mod dialogs;
 mod dom;
@@ -119,7 +122,16 @@ use orrery_ui_model::intent::Intent;
 use orrery_view::library::Library;
 use orrery_view::raft::SandboxMembers;
 
+use context::feature_context;
 use page::Page;
+
+feature_context! {
+    RootContext {
+        editor: editor::EditorState,
+        sessions: storage::SessionStore,
+        workspace: workspace::WorkspaceState,
+    }
+}
 
 /// Downloads the examples, then mounts the page in the document body.
 ///
@@ -149,8 +161,7 @@ fn App(examples: Option<String>) -> impl IntoView {
     let params = url::read();
     let seed = params.seed.unwrap_or(DEFAULT_SEED);
     let library = examples.as_deref().map_or(Ok(Library::default()), Library::parse_manifests);
-    let page = Page::new(&params, seed, library.unwrap_or_default());
-    provide_context(page);
+    let cx: RootContext = Page::provide(&params, seed, &library.unwrap_or_default()).to();
     let document = url::document();
     let names_no_cluster = document.is_none() && seed == DEFAULT_SEED && params.masters.is_none();
     // Such an address opens the sandbox that the Raft tab opens. An embed's host may run kubectl.
@@ -163,28 +174,28 @@ fn App(examples: Option<String>) -> impl IntoView {
     let examples = examples.unwrap_or_default();
     if document.is_some() {
         // The document includes its own files.
-        page.editor.files.clear(false);
+        cx.editor.files.clear(false);
     }
     // A full session defines its own topology, but a manifest or example may need these settings.
     if document.is_none_or(|document| document.contains('=')) {
         if let Some(masters) = params.masters {
-            page.send(Intent::Masters(masters));
+            cx.send(Intent::Masters(masters));
         }
         if let Some(members) = members {
-            page.send(Intent::Troupe(SandboxMembers::Alone(members)));
+            cx.send(Intent::Troupe(SandboxMembers::Alone(members)));
         }
     }
-    startup::start(page, startup::FirstCluster { seed, examples, is_default: is_first_cluster });
-    learn::follow_language(page);
-    story::follow(page);
-    picture_choice::follow(page);
-    traffic::follow(page);
-    if page.mode.is_embed() {
+    startup::start(cx.to(), startup::FirstCluster { seed, examples, is_default: is_first_cluster });
+    learn::follow_language(cx.to());
+    story::follow(cx.to());
+    picture_choice::follow(cx.to());
+    traffic::follow(cx.to());
+    if cx.mode.is_embed() {
         // The loading shell stays until the embed is ready to replace it.
-        return (move || page.workspace.get().map(embed::embed)).into_any();
+        return (move || cx.workspace.get().map(embed::embed)).into_any();
     }
-    leptos::task::spawn_local(page.sessions.sync());
-    learn::follow_player(page);
+    leptos::task::spawn_local(cx.sessions.sync());
+    learn::follow_player(cx.to());
     dom::remove("shell");
     view! { <layout::Layout/> }.into_any()
 }

@@ -4,8 +4,8 @@ use leptos::html;
 use leptos::prelude::*;
 use smol_str::SmolStr;
 
+use crate::context::{Context, context};
 use crate::dom;
-use crate::page::{Page, page};
 use crate::text::t;
 use crate::widgets::{Button, ButtonKind, Modal, number};
 use orrery_i18n::{Message, application, chrome, cluster, inspector, operations};
@@ -21,8 +21,8 @@ pub fn SetImageDialog(
     /// The name and the present image of each container.
     current: Vec<(SmolStr, SmolStr)>,
 ) -> impl IntoView {
-    let page = page();
-    let title = format!("{}: {}", operations::SET_IMAGE[page.lang.get_untracked()], id.slash());
+    let cx: Context = context();
+    let title = format!("{}: {}", operations::SET_IMAGE[cx.lang.get_untracked()], id.slash());
     let images = RwSignal::new(current.clone());
     let command = Signal::derive(move || images.with(|it| set_image_command(&id, it)));
     // kubectl accepts the present images in silence, and nothing would happen.
@@ -30,13 +30,13 @@ pub fn SetImageDialog(
     let first: NodeRef<html::Input> = NodeRef::new();
     Effect::new(move || {
         let Some(field) = first.get() else { return };
-        let error = application::SAME_IMAGE[page.lang.get()];
+        let error = application::SAME_IMAGE[cx.lang.get()];
         field.set_custom_validity(if command.get() == unchanged { error } else { "" });
     });
     let on_key = move |event: web_sys::KeyboardEvent| {
         if event.key() == "Enter" && !event.is_composing() {
             event.prevent_default();
-            run(page, command);
+            run(cx, command);
         }
     };
     let field = move |(at, (name, image)): (usize, (SmolStr, SmolStr))| {
@@ -60,7 +60,7 @@ pub fn SetImageDialog(
         }
     };
     let offer = move |text: fn(&str) -> Message, image: SmolStr| {
-        let text = text(&image).text(page.lang.get_untracked());
+        let text = text(&image).text(cx.lang.get_untracked());
         let choose = move |_| {
             images.update(|all| all[0].1 = image.clone());
             if let Some(field) = first.get_untracked() {
@@ -88,8 +88,8 @@ pub fn SetImageDialog(
                 <p class="dialog__command">{command}</p>
             </div>
             <div class="dialog__foot">
-                <Button on_click=move |_| page.dialog.set(None)>{t(&chrome::CANCEL)}</Button>
-                <Button kind=ButtonKind::Primary on_click=move |_| run(page, command)>
+                <Button on_click=move |_| cx.dialog.set(None)>{t(&chrome::CANCEL)}</Button>
+                <Button kind=ButtonKind::Primary on_click=move |_| run(cx, command)>
                     {t(&operations::SET_IMAGE)}
                 </Button>
             </div>
@@ -97,12 +97,12 @@ pub fn SetImageDialog(
     }
 }
 
-fn run(page: Page, command: Signal<String>) {
+fn run(cx: Context, command: Signal<String>) {
     if !number::report_validity() {
         return;
     }
     // Closing disposes the dialog's signals, so the command is read first.
     let line = command.get_untracked();
-    page.dialog.set(None);
-    page.act(MenuAction::Send(Intent::Run(line)));
+    cx.dialog.set(None);
+    cx.act(MenuAction::Send(Intent::Run(line)));
 }

@@ -2,11 +2,18 @@
 
 use leptos::prelude::*;
 
-use crate::page::{Centre, Page};
+use crate::context::feature_context;
+use crate::page::Centre;
 use crate::storage::TAB;
 use orrery_ui_model::intent::Intent;
 use orrery_view::clock::{SeekTo, StepSize};
 use orrery_view::player::Phase;
+
+feature_context! {
+    PlaybackContext {
+        playback: Playback,
+    }
+}
 
 /// The name of the user's pause in the tab's storage.
 const STORED: &str = "paused";
@@ -35,29 +42,29 @@ impl Playback {
 }
 
 /// Returns whether a command leaves time paused. A lesson and the Raft view keep their own pace.
-pub fn is_held(page: Page) -> bool {
-    page.playback.is_paused.get_value()
-        || steps_raft(page)
-        || page.mode.get().holds_time()
-        || page.store.clock.with(|it| it.is_rewound())
-        || page.store.interactive.get().is_some_and(|it| it.step.phase != Phase::Working)
+pub fn is_held(cx: PlaybackContext) -> bool {
+    cx.playback.is_paused.get_value()
+        || steps_raft(cx)
+        || cx.mode.get().holds_time()
+        || cx.store.clock.with(|it| it.is_rewound())
+        || cx.store.interactive.get().is_some_and(|it| it.step.phase != Phase::Working)
 }
 
 /// Notes what an intent that was just sent means for the playback.
-pub fn follow(page: Page, intent: &Intent) {
+pub fn follow(cx: PlaybackContext, intent: &Intent) {
     match intent {
         // A pause within a story ends with it.
-        _ if page.mode.is_replaying() => {}
+        _ if cx.mode.is_replaying() => {}
         Intent::Step { grain: StepSize::Walkthrough, .. } | Intent::Seek(SeekTo::Now) => {}
-        Intent::Play | Intent::CreateCluster(_) => page.playback.set_paused(false),
-        Intent::Pause | Intent::Step { .. } | Intent::Seek(_) if !steps_raft(page) => {
-            page.playback.set_paused(true)
+        Intent::Play | Intent::CreateCluster(_) => cx.playback.set_paused(false),
+        Intent::Pause | Intent::Step { .. } | Intent::Seek(_) if !steps_raft(cx) => {
+            cx.playback.set_paused(true)
         }
         _ => {}
     }
 }
 
 /// Returns whether the Raft view sets the pace. A pause there does not hold in other views.
-fn steps_raft(page: Page) -> bool {
-    page.centre.get_untracked() == Centre::Raft && !page.mode.is_interactive()
+fn steps_raft(cx: PlaybackContext) -> bool {
+    cx.centre.get_untracked() == Centre::Raft && !cx.mode.is_interactive()
 }

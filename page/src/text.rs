@@ -6,14 +6,14 @@ use orrery_i18n::Texts;
 use orrery_view::pod::PodDisplayState;
 use orrery_view::story::{Sentence, TextSpan};
 
-use super::page::page;
+use crate::context::{Context, context};
 
 /// A text in any language.
 pub type Message = &'static Texts;
 
 /// Returns a closure that yields `message` in the page's current language.
 pub fn t(message: Message) -> impl Fn() -> &'static str + Copy + Send + Sync + 'static {
-    let lang = page().lang;
+    let lang = context::<Context>().lang;
     move || message[lang.get()]
 }
 
@@ -26,7 +26,7 @@ pub fn label(message: Message) -> Signal<String> {
 /// A sentence in which the names of selectable subjects are buttons.
 #[component]
 pub fn RichText(sentence: Sentence) -> impl IntoView {
-    let page = page();
+    let cx: Context = context();
     let bits = sentence.into_iter().map(move |bit| match bit {
         TextSpan::Strong(text) => {
             view! { <strong class="sentence__strong">{text.to_string()}</strong> }.into_any()
@@ -37,7 +37,7 @@ pub fn RichText(sentence: Sentence) -> impl IntoView {
                 class="sentence__link"
                 on:click=move |event| {
                     event.stop_propagation();
-                    page.select(subject.clone());
+                    cx.select(subject.clone());
                 }
             >
                 {text.to_string()}

@@ -5,8 +5,9 @@ use std::time::Duration;
 
 use leptos::prelude::*;
 
+use crate::context::{Context, context};
 use crate::dom;
-use crate::page::{Centre, Page, page};
+use crate::page::Centre;
 use crate::text::{label, t};
 use crate::widgets::{Button, IconButton};
 use orrery_i18n::{Lang, Texts, chrome, course, overview, raft, timebar, traffic};
@@ -88,49 +89,49 @@ impl ToastState {
 }
 
 /// Shows a toast. One with a result stays longer.
-pub fn notify(page: Page, notice: Notice) {
+pub fn notify(cx: Context, notice: Notice) {
     let timeout = if matches!(notice, Notice::Replayed(..)) { OFFER_TIMEOUT } else { TIMEOUT };
     // The notice of a new branch arrives before the clock that is on it.
-    let left = page.store.clock.with_untracked(|clock| clock.branch);
+    let left = cx.store.clock.with_untracked(|clock| clock.branch);
     let compare: ToastAction =
-        (&chrome::COMPARE_BRANCHES, Arc::new(move || page.send(Intent::Compare(Some(left)))));
+        (&chrome::COMPARE_BRANCHES, Arc::new(move || cx.send(Intent::Compare(Some(left)))));
     let can_compare =
-        matches!(notice, Notice::Branched(_)) && page.centre.get_untracked() == Centre::Map;
+        matches!(notice, Notice::Branched(_)) && cx.centre.get_untracked() == Centre::Map;
     let action = match notice {
-        Notice::AppliedWhilePaused => Some(play_action(page)),
+        Notice::AppliedWhilePaused => Some(play_action(cx)),
         _ => can_compare.then_some(compare),
     };
-    page.toasts.show(notice, action, timeout);
+    cx.toasts.show(notice, action, timeout);
 }
 
-fn play_action(page: Page) -> ToastAction {
-    (&timebar::PLAY, Arc::new(move || page.send(Intent::Play)))
+fn play_action(cx: Context) -> ToastAction {
+    (&timebar::PLAY, Arc::new(move || cx.send(Intent::Play)))
 }
 
 /// Says that a remedy cannot take effect while time is paused, if it is.
-pub fn offer_play(page: Page) {
-    let is_stepped = page.centre.get_untracked() == Centre::Raft;
-    if !page.store.playing.get_untracked() && !is_stepped {
+pub fn offer_play(cx: Context) {
+    let is_stepped = cx.centre.get_untracked() == Centre::Raft;
+    if !cx.store.playing.get_untracked() && !is_stepped {
         let notice = Notice::Message(orrery_i18n::shells::PAUSED.map(String::from));
-        page.toasts.show(notice, Some(play_action(page)), TIMEOUT);
+        cx.toasts.show(notice, Some(play_action(cx)), TIMEOUT);
     }
 }
 
 /// The visible toasts.
 #[component]
 pub fn Toasts() -> impl IntoView {
-    let page = page();
+    let cx: Context = context();
     view! {
         <div class="toasts" role="status" aria-live="polite" aria-label=t(&chrome::NOTICES)>
             <For
-                each=move || page.toasts.shown.get()
+                each=move || cx.toasts.shown.get()
                 key=|toast| toast.id
                 children=move |Toast { id, notice, action, is_warning }| view! {
                     <div class="toasts__toast" class:toasts__toast--warning=is_warning>
-                        <span class="toasts__text">{move || text(page, &notice)}</span>
+                        <span class="toasts__text">{move || text(cx, &notice)}</span>
                         {action.map(|(label, handler)| view! {
                             <Button on_click=move |_| {
-                                page.toasts.dismiss(id);
+                                cx.toasts.dismiss(id);
                                 handler();
                             }>
                                 {t(label)}
@@ -140,7 +141,7 @@ pub fn Toasts() -> impl IntoView {
                             icon="close"
                             class="icon-button--small"
                             label=label(&chrome::DISMISS)
-                            on_click=move |_| page.toasts.dismiss(id)
+                            on_click=move |_| cx.toasts.dismiss(id)
                         />
                     </div>
                 }
@@ -149,17 +150,17 @@ pub fn Toasts() -> impl IntoView {
     }
 }
 
-fn text(page: Page, notice: &Notice) -> String {
-    let lang = page.lang.get();
+fn text(cx: Context, notice: &Notice) -> String {
+    let lang = cx.lang.get();
     match notice {
         Notice::Branched(branch) => {
-            let branch = page.store.branches.with(|all| all.get(branch.0 as usize).cloned());
+            let branch = cx.store.branches.with(|all| all.get(branch.0 as usize).cloned());
             let name = branch.map(|it| crate::centre::branch_name(&it, lang));
             timebar::branch_started(&name.unwrap_or_default()).plain(lang)
         }
         Notice::NothingAhead
-            if page.centre.get() == Centre::Raft
-                && page.store.raft.with_untracked(|it| it.folds && it.leader().is_some()) =>
+            if cx.centre.get() == Centre::Raft
+                && cx.store.raft.with_untracked(|it| it.folds && it.leader().is_some()) =>
         {
             raft::ONLY_HEARTBEATS[lang].to_string()
         }

@@ -8,7 +8,8 @@ use wasm_bindgen::JsValue;
 use web_sys::UrlSearchParams;
 
 use super::dom::{call, get};
-use super::page::{Centre, Page};
+use super::page::Centre;
+use crate::context::Context;
 use orrery_i18n::Lang;
 use orrery_view::course::Path;
 use orrery_view::embed::Pane;
@@ -80,13 +81,13 @@ pub fn view_params(panes: &[Pane], others: Vec<(&'static str, String)>) -> Strin
 }
 
 /// Returns whether an address must name the Cluster view, because one with users opens App.
-pub fn pins_cluster(page: Page) -> bool {
-    page.centre.get_untracked() == Centre::Map && page.store.traffic.is_on.get_untracked()
+pub fn pins_cluster(cx: Context) -> bool {
+    cx.centre.get_untracked() == Centre::Map && cx.store.traffic.is_on.get_untracked()
 }
 
 /// Returns the value of `view` that opens the present view.
-pub fn view_name(page: Page) -> Option<&'static str> {
-    page.centre.get_untracked().slug().or(pins_cluster(page).then_some("cluster"))
+pub fn view_name(cx: Context) -> Option<&'static str> {
+    cx.centre.get_untracked().slug().or(pins_cluster(cx).then_some("cluster"))
 }
 
 /// Returns the URL of the full page with this view, and at this step of a lesson. `document`
@@ -153,6 +154,6 @@ pub fn set(url: &str, state: &JsValue, push: bool) {
 }
 
 /// Returns whether the page has an editor; an embed has one if its address asks for it.
-pub fn shows_editor(page: Page) -> bool {
-    !page.mode.is_embed() || Pane::parse(&param("view")).contains(&Pane::Yaml)
+pub fn shows_editor(cx: Context) -> bool {
+    !cx.mode.is_embed() || Pane::parse(&param("view")).contains(&Pane::Yaml)
 }

@@ -8,9 +8,9 @@ use super::derived::memo;
 use super::dom;
 use super::icons::Icon;
 use super::network::MatchedRules;
-use super::page::{Page, page};
 use super::text::{PlainText, t};
 use super::widgets::Button;
+use crate::context::{Context, context};
 use orrery_i18n::{panels, pod_card, story};
 use orrery_ui_model::intent::Intent;
 use orrery_view::clock::{SeekTo, StepSize};
@@ -26,15 +26,15 @@ pub fn Walkthrough(
     #[prop(optional)]
     is_story: bool,
 ) -> impl IntoView {
-    let page = page();
-    let now = now(page);
+    let cx: Context = context();
+    let now = now(cx);
 
     let list: NodeRef<html::Ol> = NodeRef::new();
     Effect::new(move |before: Option<Option<usize>>| {
         let now = now.get();
         // Scroll when the step changes, but not initially, so that the user starts at the top.
         // A chain of causes also grows by itself, which must not push the headline out of view.
-        let follows = is_story || page.store.clock.with_untracked(|clock| clock.is_rewound());
+        let follows = is_story || cx.store.clock.with_untracked(|clock| clock.is_rewound());
         if follows && before.flatten().is_some_and(|before| Some(before) != now) {
             request_animation_frame(move || reveal(list));
         }
@@ -42,7 +42,7 @@ pub fn Walkthrough(
     });
     let items = steps.into_iter().enumerate().map(|(number, step)| {
         let target = if is_story { SeekTo::Step(number) } else { step.seek_target() };
-        item(page, number, step, target, now)
+        item(cx, number, step, target, now)
     });
     let items = items.collect_view();
     view! { <ol class="walkthrough" class:walkthrough--trace=is_story node_ref=list>{items}</ol> }
@@ -58,20 +58,20 @@ fn reveal(list: NodeRef<html::Ol>) {
 }
 
 /// Returns a memo of the current step's index.
-fn now(page: Page) -> Memo<Option<usize>> {
+fn now(cx: Context) -> Memo<Option<usize>> {
     memo(move || {
         // Avoid subscribing to the clock while there are no steps.
-        if page.store.inspector.with(|view| view.as_ref().is_none_or(|it| it.steps().is_empty())) {
+        if cx.store.inspector.with(|view| view.as_ref().is_none_or(|it| it.steps().is_empty())) {
             return None;
         }
-        let position = page.store.clock.with(|clock| clock.cursor());
-        page.store.inspector.with(|view| current_step(view.as_ref()?.steps(), position))
+        let position = cx.store.clock.with(|clock| clock.cursor());
+        cx.store.inspector.with(|view| current_step(view.as_ref()?.steps(), position))
     })
 }
 
 /// Renders the step with the index `number`, which a press seeks to.
 fn item(
-    page: Page,
+    cx: Context,
     number: usize,
     step: Step,
     target: SeekTo,
@@ -82,7 +82,7 @@ fn item(
     let is_failure = step.is_failure();
     let time = instant(step.at);
     let content = step.content.clone();
-    let title = move || view! { <PlainText sentence=story::step(&content, page.lang.get())/> };
+    let title = move || view! { <PlainText sentence=story::step(&content, cx.lang.get())/> };
     view! {
         <li
             class="walkthrough__step"
@@ -93,7 +93,7 @@ fn item(
                 type="button"
                 class="walkthrough__go"
                 aria-current=move || is_now.get().then_some("step")
-                on:click=move |_| page.send(Intent::Seek(target))
+                on:click=move |_| cx.send(Intent::Seek(target))
             >
                 <span class="disc" class:disc--trouble=is_failure>
                     {is_failure.then(|| view! { <Icon name="close"/> })}
@@ -102,19 +102,19 @@ fn item(
                 <span class="walkthrough__title">{title}</span>
                 <span class="walkthrough__time">{time}</span>
             </button>
-            {move || is_now.get().then(|| details(page, &step))}
+            {move || is_now.get().then(|| details(cx, &step))}
         </li>
     }
     .into_any()
 }
 
 /// Renders the current step's note and rules, and the way into its component.
-fn details(page: Page, step: &Step) -> AnyView {
-    let lang = page.lang.get();
+fn details(cx: Context, step: &Step) -> AnyView {
+    let lang = cx.lang.get();
     let component = step.locations.iter().find_map(Component::at);
-    let look_inside = component.filter(|_| page.store.component.with(Option::is_none)).map(|it| {
+    let look_inside = component.filter(|_| cx.store.component.with(Option::is_none)).map(|it| {
         view! {
-            <Button icon="zoom-in" on_click=move |_| zoom_component(page, it.clone())>
+            <Button icon="zoom-in" on_click=move |_| zoom_component(cx.to(), it.clone())>
                 {pod_card::ZOOM[lang]}
             </Button>
         }
@@ -130,27 +130,27 @@ fn details(page: Page, step: &Step) -> AnyView {
 /// The Back and Next buttons. They stay mounted as steps are added.
 #[component]
 pub fn WalkthroughFooter() -> impl IntoView {
-    let page = page();
-    let now = now(page);
+    let cx: Context = context();
+    let now = now(cx);
     let go = move |back: bool| {
         // Several steps of a request can share a position, so step instead of seeking.
-        if page
+        if cx
             .selected
             .with_untracked(|it| matches!(it, Some(orrery_view::subject::Subject::Request(_))))
         {
-            return page.send(Intent::Step { grain: StepSize::Walkthrough, back });
+            return cx.send(Intent::Step { grain: StepSize::Walkthrough, back });
         }
-        let position = page.store.clock.with_untracked(|clock| clock.cursor());
-        let next = page.store.inspector.with_untracked(|view| {
+        let position = cx.store.clock.with_untracked(|clock| clock.cursor());
+        let next = cx.store.inspector.with_untracked(|view| {
             let steps = view.as_ref()?.steps();
             Some(steps.get(adjacent_step(steps, position, back)?)?.seek_target())
         });
         if let Some(next) = next {
-            page.send(Intent::Seek(next));
+            cx.send(Intent::Seek(next));
         }
     };
     let at_end = move || {
-        page.store
+        cx.store
             .inspector
             .get()
             .is_none_or(|view| now.get().is_some_and(|now| now + 1 >= view.steps().len()))

@@ -4,11 +4,13 @@ use leptos::prelude::*;
 use smol_str::SmolStr;
 use web_sys::KeyboardEvent;
 
+use super::AppContext;
 use super::card::name_id;
 use super::{card_memo, localized};
+use crate::context::context;
 use crate::derived::memo;
 use crate::dom;
-use crate::page::{Centre, LayoutPanel, Page, page};
+use crate::page::{Centre, LayoutPanel};
 use crate::panel::blocks::prose;
 use crate::store::set_if_changed;
 use crate::text::label;
@@ -44,30 +46,30 @@ struct Opened {
 pub(super) struct PopoverState(RwSignal<Option<Opened>>);
 
 impl PopoverState {
-    pub(super) fn new(page: Page) -> Self {
+    pub(super) fn new(cx: AppContext) -> Self {
         let state = Self(RwSignal::new(None));
         Effect::new(move || {
             let calls_of = state.0.get().map(|it| it.caller);
-            untrack(|| page.send(Intent::App(AppQuery { is_open: true, calls_of })));
+            untrack(|| cx.send(Intent::App(AppQuery { is_open: true, calls_of })));
         });
         Effect::new(move || {
-            if let Some(caller) = page.app.wanted_calls.get() {
-                state.open_wanted(page, &caller);
+            if let Some(caller) = cx.app.wanted_calls.get() {
+                state.open_wanted(cx, &caller);
             }
         });
         state
     }
 
     /// Opens the calls that another panel has asked for, once the view has arrived.
-    fn open_wanted(self, page: Page, caller: &ObjectId) {
-        let app = page.store.app.get();
+    fn open_wanted(self, cx: AppContext, caller: &ObjectId) {
+        let app = cx.store.app.get();
         if app.cards.is_empty() {
             return;
         }
-        page.app.wanted_calls.set(None);
+        cx.app.wanted_calls.set(None);
         match app.cards.iter().find(|card| card.object.as_ref() == Some(caller)) {
             Some(card) => self.open(&card.key, None, &name_id(&card.key)),
-            None => untrack(|| page.select(Subject::Object(caller.clone()))),
+            None => untrack(|| cx.select(Subject::Object(caller.clone()))),
         }
     }
 
@@ -92,33 +94,37 @@ impl PopoverState {
 
 #[component]
 pub(super) fn Popover(popover: PopoverState) -> impl IntoView {
-    let page = page();
+    let cx: AppContext = context();
     let opened = memo(move || {
-        popover.0.get().filter(|it| page.store.app.with(|app| app.card(&it.caller).is_some()))
+        popover.0.get().filter(|it| cx.store.app.with(|app| app.card(&it.caller).is_some()))
     });
     view! {
         <For
             each=move || opened.get()
             key=|opened| opened.clone()
-            children=move |opened| dialog(page, popover, opened)
+            children=move |opened| dialog(cx, popover, opened)
         />
     }
 }
 
-fn dialog(page: Page, popover: PopoverState, Opened { caller, callee, opener }: Opened) -> AnyView {
-    let card = card_memo(page, caller.clone());
+fn dialog(
+    cx: AppContext,
+    popover: PopoverState,
+    Opened { caller, callee, opener }: Opened,
+) -> AnyView {
+    let card = card_memo(cx, caller.clone());
     let bounds = document().query_selector(".app").ok().flatten().map(|it| dom::rect(&it));
     let anchor = document().get_element_by_id(&opener).map(|it| dom::rect(&it));
     let cards: Vec<Rect> = callee.iter().chain([&caller]).filter_map(|it| card_rect(it)).collect();
     let style = popover_style(anchor.unwrap_or_default(), &cards, bounds.unwrap_or_default());
-    let adder = callee.is_none().then(|| adder(page, caller, card));
+    let adder = callee.is_none().then(|| adder(cx, caller, card));
     let calls = move || {
         let card = card.get();
         let mut calls: Vec<&CallView> =
             card.calls.iter().filter(|it| callee.is_none() || it.callee == callee).collect();
         // A choice changes a call's place in the engine's order.
         orrery_view::order::sort_by(&mut calls, |one, other| one.label.cmp(&other.label));
-        calls.into_iter().map(|it| call(page, &card, it)).collect_view()
+        calls.into_iter().map(|it| call(cx, &card, it)).collect_view()
     };
     let on_key = move |event: KeyboardEvent| {
         if event.key() == "Escape" {
@@ -133,14 +139,14 @@ fn dialog(page: Page, popover: PopoverState, Opened { caller, callee, opener }: 
             style=style
             role="dialog"
             tabindex="-1"
-            aria-label=move || card.with(|it| texts::calls_of(&it.name).text(page.lang.get()))
-            aria-busy=move || is_replaying(page).to_string()
+            aria-label=move || card.with(|it| texts::calls_of(&it.name).text(cx.lang.get()))
+            aria-busy=move || is_replaying(cx).to_string()
             on:keydown=on_key
         >
             {calls}
             {adder}
             <p class="app-calls__note">
-                {move || prose(localized(page, texts::CHOICE_IS_SAVED)())}
+                {move || prose(localized(cx, texts::CHOICE_IS_SAVED)())}
             </p>
             <IconButton
                 icon="close"
@@ -158,18 +164,18 @@ fn card_rect(key: &str) -> Option<Rect> {
     Some(dom::rect(&card))
 }
 
-fn is_replaying(page: Page) -> bool {
-    page.store.clock.with(|clock| clock.seeking_percent.is_some())
+fn is_replaying(cx: AppContext) -> bool {
+    cx.store.clock.with(|clock| clock.seeking_percent.is_some())
 }
 
-fn choose(page: Page, choice: CallChoice) {
-    let drafts = page.editor.files.all().into_iter().map(|(name, text)| FileView { name, text });
-    page.send(Intent::Select(None));
-    page.send(Intent::SetCall(choice, drafts.collect()));
+fn choose(cx: AppContext, choice: CallChoice) {
+    let drafts = cx.editor.files.all().into_iter().map(|(name, text)| FileView { name, text });
+    cx.send(Intent::Select(None));
+    cx.send(Intent::SetCall(choice, drafts.collect()));
 }
 
-fn call(page: Page, card: &CardView, call: &CallView) -> AnyView {
-    let lang = page.lang.get();
+fn call(cx: AppContext, card: &CardView, call: &CallView) -> AnyView {
+    let lang = cx.lang.get();
     let question = texts::question(&card.name, &call.label).brief(lang);
     let choices = card.object.clone().zip(call.address.clone()).map(|(caller, address)| {
         let button = |(need, text): (CallNeed, Texts)| {
@@ -179,7 +185,7 @@ fn call(page: Page, card: &CardView, call: &CallView) -> AnyView {
                     type="button"
                     class="segmented__option"
                     aria-pressed=(need == call.need).to_string()
-                    on:click=move |_| choose(page, choice.clone())
+                    on:click=move |_| choose(cx, choice.clone())
                 >
                     {text[lang]}
                 </button>
@@ -200,7 +206,7 @@ fn call(page: Page, card: &CardView, call: &CallView) -> AnyView {
         <div class="app-calls__call" role="group" aria-label=question.replace('`', "")>
             <p class="app-calls__question">{prose(&question)}</p>
             <p class="app-calls__note">{prose(lang.pick(&call.source).as_str())}</p>
-            {call.quote.as_ref().map(|it| quoted_line(page, it))}
+            {call.quote.as_ref().map(|it| quoted_line(cx.to(), it))}
             {choices}
             {call.notes.iter().map(note).collect_view()}
         </div>
@@ -208,26 +214,26 @@ fn call(page: Page, card: &CardView, call: &CallView) -> AnyView {
     .into_any()
 }
 
-fn adder(page: Page, key: SmolStr, card: Memo<CardView>) -> AnyView {
-    let addresses = memo(move || page.store.app.with(|it| it.new_addresses(&key)));
+fn adder(cx: AppContext, key: SmolStr, card: Memo<CardView>) -> AnyView {
+    let addresses = memo(move || cx.store.app.with(|it| it.new_addresses(&key)));
     let add = move |_| {
         let list = document().get_element_by_id(NEW_CALL);
         let Some(address) = list.and_then(|it| dom::get(&it, "value").as_string()) else { return };
         let Some(caller) = card.get_untracked().object else { return };
         dom::focus(POPOVER);
-        choose(page, CallChoice { caller, address, need: CallNeed::Required });
+        choose(cx, CallChoice { caller, address, need: CallNeed::Required });
     };
     let options = move || {
         addresses.get().into_iter().map(|it| view! { <option>{it}</option> }).collect_view()
     };
     view! {
-        <p class="app-calls__hint">{localized(page, texts::INCOMPLETE)}</p>
+        <p class="app-calls__hint">{localized(cx, texts::INCOMPLETE)}</p>
         <div class="app-calls__add" hidden=move || addresses.with(Vec::is_empty)>
-            <select id=NEW_CALL aria-label=localized(page, texts::SERVICE_TO_CALL)>
+            <select id=NEW_CALL aria-label=localized(cx, texts::SERVICE_TO_CALL)>
                 {options}
             </select>
             <button type="button" class="button" on:click=add>
-                {localized(page, texts::ADD_CALL)}
+                {localized(cx, texts::ADD_CALL)}
             </button>
         </div>
     }
@@ -236,15 +242,15 @@ fn adder(page: Page, key: SmolStr, card: Memo<CardView>) -> AnyView {
 
 /// Shows the calls of a workload, where they can be changed. An embed that lacks the App view
 /// selects the workload instead.
-pub fn show_calls(page: Page, caller: ObjectId) {
-    if !page.mode.is_embed() {
-        page.show_view(Centre::App);
-    } else if page.centre.get_untracked() == Centre::App {
+pub fn show_calls(cx: AppContext, caller: ObjectId) {
+    if !cx.mode.is_embed() {
+        cx.show_view(Centre::App);
+    } else if cx.centre.get_untracked() == Centre::App {
         // The details may cover the diagram.
-        page.send(Intent::Select(None));
-        page.layout.panel.set(LayoutPanel::Centre);
+        cx.send(Intent::Select(None));
+        cx.layout.panel.set(LayoutPanel::Centre);
     } else {
-        return page.select(caller.into());
+        return cx.select(caller.into());
     }
-    page.app.wanted_calls.set(Some(caller));
+    cx.app.wanted_calls.set(Some(caller));
 }

@@ -4,15 +4,16 @@ use leptos::prelude::*;
 use smol_str::SmolStr;
 use web_sys::{KeyboardEvent, MouseEvent};
 
+use super::AppContext;
 use super::calls::PopoverState;
 use super::diagram::Scene;
 use super::{card_memo, name_of, pods, show_cause};
 use crate::actions::{open_actions_at, open_context_menu};
+use crate::context::context;
 use crate::derived::memo;
 use crate::dom;
 use crate::icons::Icon;
 use crate::keys::{LocalAction, press};
-use crate::page::{Page, page};
 use crate::panel::blocks::prose;
 use crate::traffic::gauge;
 use orrery_i18n::{Lang, app as texts, story, traffic};
@@ -34,11 +35,11 @@ pub(super) fn has_tiles(card: &CardView, form: Form) -> bool {
 
 #[component]
 pub(super) fn Card(key: SmolStr, scene: Scene) -> impl IntoView {
-    let page = page();
-    let card = card_memo(page, key.clone());
+    let cx: AppContext = context();
+    let card = card_memo(cx, key.clone());
     let style = memo(move || scene.geometry.with(|it| it.card(&key)).unwrap_or_default().style());
     let class = memo(move || {
-        let selected = page.selected.get();
+        let selected = cx.selected.get();
         let selected = selected.as_ref().and_then(Subject::object);
         card.with(|card| {
             let modifiers = [
@@ -63,20 +64,20 @@ pub(super) fn Card(key: SmolStr, scene: Scene) -> impl IntoView {
     });
     let on_key = move |event: KeyboardEvent| {
         let CardView { key, object, name, .. } = card.get_untracked();
-        press(page, Area::Map, &event, |action| match (action, object) {
+        press(cx.to(), Area::Map, &event, |action| match (action, object) {
             (LocalAction::Move(arrow), _) => {
                 let next = scene.geometry.with_untracked(|it| it.neighbor(&key, arrow).cloned());
                 dom::focus(&name_id(&next.unwrap_or(key)));
             }
             (LocalAction::Menu, Some(id)) => {
-                open_actions_at(page, &name_id(&key), &id.into(), &name);
+                open_actions_at(*cx, &name_id(&key), &id.into(), &name);
             }
             (LocalAction::Menu, None) => {}
         });
     };
     let on_menu = move |event: MouseEvent| {
         if let CardView { object: Some(id), name, .. } = card.get_untracked() {
-            open_context_menu(page, &event, &id.into(), &name);
+            open_context_menu(*cx, &event, &id.into(), &name);
         }
     };
     view! {
@@ -84,25 +85,25 @@ pub(super) fn Card(key: SmolStr, scene: Scene) -> impl IntoView {
             class=move || class.get()
             style=move || format!("{};{}", style.get(), fixed.with(CardView::color_style))
             role="group"
-            aria-label=move || fixed.with(|it| name_of(it, page.lang.get()))
+            aria-label=move || fixed.with(|it| name_of(it, cx.lang.get()))
             on:keydown=on_key
             on:contextmenu=on_menu
         >
-            {move || head(page, scene.form.get(), &fixed.get(), card)}
-            {move || has_tiles.get().then(|| pods::tiles(page, card))}
-            {move || service_parts(page, &card.get()).filter(|_| scene.form.get() == Form::Nodes)}
-            {move || foot(page, scene, &fixed.get())}
+            {move || head(cx, scene.form.get(), &fixed.get(), card)}
+            {move || has_tiles.get().then(|| pods::tiles(cx, card))}
+            {move || service_parts(cx, &card.get()).filter(|_| scene.form.get() == Form::Nodes)}
+            {move || foot(cx, scene, &fixed.get())}
         </div>
     }
 }
 
-fn users(page: Page, card: &CardView, lang: Lang) -> AnyView {
+fn users(cx: AppContext, card: &CardView, lang: Lang) -> AnyView {
     let (side, tip) = match card.kind {
         CardKind::Users => (texts::OUTSIDE, texts::OUTSIDE_CLUSTER),
         _ => (texts::INSIDE, texts::INSIDE_CLUSTER),
     };
     view! {
-        {name(page, card, lang)}
+        {name(cx, card, lang)}
         <span class="map__disc app-card__disc"><Icon name="users"/></span>
         <span class="app-card__side" data-tip=tip[lang]>{side[lang]}</span>
     }
@@ -110,7 +111,7 @@ fn users(page: Page, card: &CardView, lang: Lang) -> AnyView {
 }
 
 /// Renders the line below a card's name: what is wrong, or else what the card stands for.
-fn summary(page: Page, form: Form, card: &CardView, lang: Lang) -> AnyView {
+fn summary(cx: AppContext, form: Form, card: &CardView, lang: Lang) -> AnyView {
     let trouble = card.trouble.as_ref().map(|it| it[lang].to_string());
     let is_trouble = trouble.is_some() && form != Form::Nodes;
     let endpoints =
@@ -128,7 +129,7 @@ fn summary(page: Page, form: Form, card: &CardView, lang: Lang) -> AnyView {
         }
         (_, _, Some(ready)) => ready,
         _ => {
-            if let Some(revisions) = pods::revisions(page, card) {
+            if let Some(revisions) = pods::revisions(cx, card) {
                 return view! { <p class="app-card__line">{revisions}</p> }.into_any();
             }
             let status = card.tiles.first().map_or(&card.without_pods[lang], |it| &it.pod.status);
@@ -140,10 +141,10 @@ fn summary(page: Page, form: Form, card: &CardView, lang: Lang) -> AnyView {
     view! { <p class=class data-tip=tip>{text}</p> }.into_any()
 }
 
-fn head(page: Page, form: Form, card: &CardView, state: Memo<CardView>) -> AnyView {
-    let lang = page.lang.get();
+fn head(cx: AppContext, form: Form, card: &CardView, state: Memo<CardView>) -> AnyView {
+    let lang = cx.lang.get();
     if card.kind.is_users() {
-        return users(page, card, lang);
+        return users(cx, card, lang);
     }
     let object = card.object.as_ref().filter(|_| form == Form::Nodes);
     let kind = object.map(|it| story::kind_name(&it.kind, lang).to_owned());
@@ -166,18 +167,18 @@ fn head(page: Page, form: Form, card: &CardView, state: Memo<CardView>) -> AnyVi
     view! {
         <div class="app-card__head">
             {kind.map(|kind| view! { <span class="app-card__kind">{kind}" "</span> })}
-            {name(page, card, lang)}
+            {name(cx, card, lang)}
             {ready}
             {warning}
         </div>
-        {move || summary(page, form, &state.get(), lang)}
+        {move || summary(cx, form, &state.get(), lang)}
     }
     .into_any()
 }
 
 /// Renders the Service's side of the parts that a lesson or a link asks for.
-fn service_parts(page: Page, card: &CardView) -> Option<AnyView> {
-    let focus = page.store.focus.get();
+fn service_parts(cx: AppContext, card: &CardView) -> Option<AnyView> {
+    let focus = cx.store.focus.get();
     let parts = Some(card.asked_parts(&focus)).filter(|parts| !parts.is_empty())?;
     let tag = |(part, value): (Part, String)| {
         let class = if focus.highlights(part) { "app-card__part cited" } else { "app-card__part" };
@@ -187,8 +188,8 @@ fn service_parts(page: Page, card: &CardView) -> Option<AnyView> {
     Some(view! { <p class="app-card__parts">{tags}</p> }.into_any())
 }
 
-fn foot(page: Page, scene: Scene, card: &CardView) -> AnyView {
-    let lang = page.lang.get();
+fn foot(cx: AppContext, scene: Scene, card: &CardView) -> AnyView {
+    let lang = cx.lang.get();
     let form = scene.form.get();
     let flag = card.is_root_cause.then(|| {
         view! {
@@ -196,7 +197,7 @@ fn foot(page: Page, scene: Scene, card: &CardView) -> AnyView {
                 type="button"
                 class="app-card__flag"
                 data-tip=texts::ROOT_CAUSE[lang]
-                on:click=move |_| show_cause(page)
+                on:click=move |_| show_cause(cx)
             >
                 {texts::WHY[lang]}
             </button>
@@ -204,10 +205,10 @@ fn foot(page: Page, scene: Scene, card: &CardView) -> AnyView {
     });
     let kinds: Vec<ChipKind> = card.chips.iter().map(|chip| chip.kind).collect();
     let (shown, more) = form.chips(&kinds);
-    let chips = shown.iter().map(|at| chip(page, scene.popover, card, &card.chips[*at]));
+    let chips = shown.iter().map(|at| chip(cx, scene.popover, card, &card.chips[*at]));
     let more = (more > 0).then(|| {
         let show_table = move |_| {
-            page.layout.as_table.set(true);
+            cx.layout.as_table.set(true);
             dom::focus_soon("centre");
         };
         view! {
@@ -225,14 +226,14 @@ fn foot(page: Page, scene: Scene, card: &CardView) -> AnyView {
 }
 
 /// Renders a card's name, which selects its object.
-pub(super) fn name(page: Page, card: &CardView, lang: Lang) -> AnyView {
+pub(super) fn name(cx: AppContext, card: &CardView, lang: Lang) -> AnyView {
     let id = name_id(&card.key);
     let text = name_of(card, lang);
     let Some(object) = card.object.clone() else {
         return view! { <span class="app-card__name" id=id tabindex="-1">{text}</span> }.into_any();
     };
     let tip = object.slash() + &object.namespace_flag();
-    let select = move |_| page.select(object.clone().into());
+    let select = move |_| cx.select(object.clone().into());
     view! {
         <button type="button" class="app-card__name" id=id data-tip=tip on:click=select>
             {text}
@@ -263,17 +264,17 @@ pub(super) fn calls_button(popover: PopoverState, card: &CardView, lang: Lang) -
     Some(button.into_any())
 }
 
-pub(super) fn chip(page: Page, popover: PopoverState, card: &CardView, chip: &Chip) -> AnyView {
+pub(super) fn chip(cx: AppContext, popover: PopoverState, card: &CardView, chip: &Chip) -> AnyView {
     let autoscaler = chip.object.as_ref().filter(|_| chip.kind == ChipKind::Autoscaler);
-    if let Some(gauge) = autoscaler.and_then(|id| gauge(page, id)) {
+    if let Some(gauge) = autoscaler.and_then(|id| gauge(cx.to(), id)) {
         return gauge;
     }
-    let text = &chip.text[page.lang.get()];
+    let text = &chip.text[cx.lang.get()];
     let modifiers = [("warning", chip.kind.is_warning()), ("note", chip.kind == ChipKind::Outside)];
     let key = card.key.clone();
     let object = chip.object.clone();
     let open = move |_| match object.clone() {
-        Some(object) => page.select(object.into()),
+        Some(object) => cx.select(object.into()),
         None => popover.open(&key, None, &name_id(&key)),
     };
     view! {

@@ -4,15 +4,16 @@ use leptos::html::Div;
 use leptos::prelude::*;
 use smol_str::SmolStr;
 
+use super::AppContext;
 use super::calls::PopoverState;
 use super::card::{Card, has_tiles};
 use super::edge::Edge;
 use super::localized;
 use super::nodes::{Nodes, Placement};
 use super::notes::Pills;
+use crate::context::context;
 use crate::derived::{distinct, memo};
 use crate::dom;
-use crate::page::{Page, page};
 use crate::store::set_if_changed;
 use crate::text::label;
 use crate::widgets::IconButton;
@@ -41,12 +42,12 @@ pub(super) struct Scene {
 
 impl Scene {
     fn new(
-        page: Page,
+        cx: AppContext,
         size: RwSignal<(f64, f64)>,
         is_folded: RwSignal<bool>,
         popover: PopoverState,
     ) -> Self {
-        let store = page.store;
+        let store = cx.store;
         let plan = distinct(move || store.focus.with(|focus| Plan::of(&store.app.get(), focus)));
         let geometry = memo(move || plan.with(|it| it.place(size.get(), is_folded.get())));
         let form = memo(move || geometry.with(|it| it.form));
@@ -55,7 +56,7 @@ impl Scene {
             let top = geometry.with(|it| it.size().1);
             (form.get() == Form::Nodes).then(|| Rect::new(0.0, top, width, height - top))
         });
-        let placement = Placement::new(page, area);
+        let placement = Placement::new(cx, area);
         let pods = memo(move || {
             let app = store.app.get();
             let cards = app.cards.iter().filter(|card| {
@@ -67,9 +68,9 @@ impl Scene {
         // The tab stop stays on a pod that is drawn.
         Effect::new(move || {
             let pods = pods.get();
-            let focus = page.map.focus.get_untracked();
+            let focus = cx.map.focus.get_untracked();
             if !matches!(focus, Some(MapKey::Pod(id)) if pods.contains(&id)) {
-                set_if_changed(page.map.focus, pods.first().cloned().map(MapKey::Pod));
+                set_if_changed(cx.map.focus, pods.first().cloned().map(MapKey::Pod));
             }
         });
         Self { form, geometry, placement, popover }
@@ -78,12 +79,12 @@ impl Scene {
 
 #[component]
 pub(super) fn Diagram(popover: PopoverState) -> impl IntoView {
-    let page = page();
+    let cx: AppContext = context();
     let frame = NodeRef::<Div>::new();
     let port = NodeRef::<Div>::new();
     let size = measure(frame);
     let is_folded = RwSignal::new(true);
-    let scene = Scene::new(page, size, is_folded, popover);
+    let scene = Scene::new(cx, size, is_folded, popover);
     let Scene { form, geometry, placement, .. } = scene;
     let has_nodes = move || form.get() == Form::Nodes;
     let whole_scale =
@@ -98,14 +99,14 @@ pub(super) fn Diagram(popover: PopoverState) -> impl IntoView {
         let height = placement.layout.with(|it| it.nodes.last().map_or(lane, Rect::bottom));
         format!("--width:{width}px;--height:{height}px;--lane:{lane}px;--scale:{:.3}", scale.get())
     };
-    reveal(page, scene, port, scale);
+    reveal(cx, scene, port, scale);
     view! {
         <div
             class="app__frame"
             class:app__frame--vertical=move || geometry.with(|it| it.is_vertical)
             node_ref=frame
             data-form=move || form.get().slug()
-            data-playing=move || page.store.playing.get().then_some("")
+            data-playing=move || cx.store.playing.get().then_some("")
         >
             <svg class="icon-sprite" aria-hidden="true"><defs inner_html=ARROWHEADS></defs></svg>
             <div class="app__port" node_ref=port on:pointerdown=move |_| popover.dismiss()>
@@ -145,10 +146,10 @@ pub(super) fn Diagram(popover: PopoverState) -> impl IntoView {
 /// The area outside the cluster, with the door by which users come in, or else with its name.
 #[component]
 fn Outside(geometry: Memo<Geometry>) -> impl IntoView {
-    let page = page();
+    let cx: AppContext = context();
     let way = memo(move || {
-        let lang = page.lang.get();
-        page.store.traffic.stream.with(|stream| {
+        let lang = cx.lang.get();
+        cx.store.traffic.stream.with(|stream| {
             let stream = stream.as_ref().filter(|it| it.is_from_outside);
             stream.map_or(texts::DOOR[lang].to_owned(), |it| it.way[lang].to_string())
         })
@@ -166,7 +167,7 @@ fn Outside(geometry: Memo<Geometry>) -> impl IntoView {
             None => {
                 let users = geometry.with(|it| it.cards().next())?;
                 let style = Rect { x: 0.0, w: outside.right(), ..users }.style();
-                let name = localized(page, texts::OUTSIDE_CLUSTER);
+                let name = localized(cx, texts::OUTSIDE_CLUSTER);
                 view! { <p class="app__outside-name" style=style>{name}</p> }.into_any()
             }
         };
@@ -175,9 +176,9 @@ fn Outside(geometry: Memo<Geometry>) -> impl IntoView {
 }
 
 /// Scrolls a diagram that is larger than its frame to the users, and then to each new root cause.
-fn reveal(page: Page, scene: Scene, port: NodeRef<Div>, scale: Memo<f64>) {
+fn reveal(cx: AppContext, scene: Scene, port: NodeRef<Div>, scale: Memo<f64>) {
     let key = Memo::new(move |before: Option<&Option<SmolStr>>| {
-        let app = page.store.app.get();
+        let app = cx.store.app.get();
         let cause = app.cards.iter().find(|card| card.is_root_cause).map(|card| card.key.clone());
         cause.or(before.cloned().flatten()).or(app.cards.first().map(|card| card.key.clone()))
     });
@@ -221,11 +222,11 @@ fn measure(frame: NodeRef<Div>) -> RwSignal<(f64, f64)> {
 
 #[component]
 fn FoldButton(geometry: Memo<Geometry>, is_folded: RwSignal<bool>) -> impl IntoView {
-    let page = page();
+    let cx: AppContext = context();
     let count = memo(move || geometry.with(|it| it.foldable));
     let text = move || match is_folded.get() {
-        true => texts::more(count.get()).text(page.lang.get()),
-        false => texts::FEWER[page.lang.get()].to_owned(),
+        true => texts::more(count.get()).text(cx.lang.get()),
+        false => texts::FEWER[cx.lang.get()].to_owned(),
     };
     view! {
         <Show when=move || count.get() != 0>

@@ -3,10 +3,11 @@
 use leptos::prelude::*;
 use smol_str::SmolStr;
 
+use super::AppContext;
 use super::diagram::Scene;
+use crate::context::context;
 use crate::derived::memo;
 use crate::dom;
-use crate::page::{Page, page};
 use crate::text::StateIcon;
 use orrery_i18n::{Lang, app as texts, traffic};
 use orrery_view::app::geometry::{bounds, heading};
@@ -16,8 +17,8 @@ use orrery_view::pod::PodDisplayState;
 
 #[component]
 pub(super) fn Edge(key: SmolStr, scene: Scene) -> impl IntoView {
-    let page = page();
-    let app = page.store.app;
+    let cx: AppContext = context();
+    let app = cx.store.app;
     let own = key.clone();
     let route = memo(move || scene.geometry.with(|it| it.route(&own).cloned().unwrap_or_default()));
     let edge = memo(move || {
@@ -53,7 +54,7 @@ pub(super) fn Edge(key: SmolStr, scene: Scene) -> impl IntoView {
     view! {
         <div class=class data-heading=move || route.with(heading)>
             {lines}
-            {move || label(page, scene, &edge.get(), bounds(&route.get().label).style())}
+            {move || label(cx, scene, &edge.get(), bounds(&route.get().label).style())}
         </div>
     }
 }
@@ -71,8 +72,8 @@ pub(super) fn fault(edge: &EdgeView, lang: Lang) -> Option<String> {
     }
 }
 
-fn label(page: Page, scene: Scene, edge: &EdgeView, style: String) -> Option<AnyView> {
-    let lang = page.lang.get();
+fn label(cx: AppContext, scene: Scene, edge: &EdgeView, style: String) -> Option<AnyView> {
+    let lang = cx.lang.get();
     let names = (!edge.names.is_empty()).then(|| edge.names.join(", "));
     let optional = edge.is_optional.then(|| lang.pick(&texts::IS_OPTIONAL).to_string());
     let state = fault(edge, lang).or(optional);
@@ -89,7 +90,7 @@ fn label(page: Page, scene: Scene, edge: &EdgeView, style: String) -> Option<Any
         return Some(label.into_any());
     }
     // The edge's key names both cards, so they cannot change while it stays.
-    let app = page.store.app.get_untracked();
+    let app = cx.store.app.get_untracked();
     let from = app.cards.get(edge.from)?;
     let to = app.cards.get(edge.to)?;
     let caller = from.key.clone();

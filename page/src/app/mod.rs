@@ -20,9 +20,9 @@ mod wires;
 use leptos::prelude::*;
 use smol_str::SmolStr;
 
+use crate::context::{context, feature_context};
 use crate::derived::memo;
 use crate::icons::Icon;
-use crate::page::{Page, page};
 use crate::text::{label, t};
 use crate::traffic::{UsersBar, show_degraded, show_failure};
 use crate::widgets::Empty;
@@ -34,6 +34,14 @@ use orrery_view::subject::ObjectId;
 
 pub use calls::show_calls;
 
+feature_context! {
+    AppContext {
+        app: AppState,
+        editor: crate::editor::EditorState,
+        map: crate::map::MapState,
+    }
+}
+
 #[derive(Clone, Copy, Default)]
 pub struct AppState {
     /// The workload whose calls are to open.
@@ -42,18 +50,18 @@ pub struct AppState {
 
 #[component]
 pub fn AppPanel() -> impl IntoView {
-    let page = page();
-    let app = page.store.app;
-    let popover = PopoverState::new(page);
-    page.send(Intent::App(AppQuery { is_open: true, calls_of: None }));
-    on_cleanup(move || page.send(Intent::App(AppQuery::default())));
+    let cx: AppContext = context();
+    let app = cx.store.app;
+    let popover = PopoverState::new(cx);
+    cx.send(Intent::App(AppQuery { is_open: true, calls_of: None }));
+    on_cleanup(move || cx.send(Intent::App(AppQuery::default())));
     let is_empty = memo(move || app.with(|it| it.cards.len() == 1));
     let body = move || {
         if is_empty.get() {
             let title = label(&texts::EMPTY);
             let hint = label(&texts::EMPTY_HINT);
             view! { <Empty icon="app" title=title hint=hint/> }.into_any()
-        } else if page.layout.as_table.get() {
+        } else if cx.layout.as_table.get() {
             view! { <table::AppTable popover=popover/> }.into_any()
         } else {
             view! { <diagram::Diagram popover=popover/> }.into_any()
@@ -72,26 +80,26 @@ pub fn AppPanel() -> impl IntoView {
 /// The view's buttons in the caption's bar: the way to the latest failure, and to the warnings.
 #[component]
 pub fn AppTools() -> impl IntoView {
-    let page = page();
-    let app = page.store.app;
+    let cx: AppContext = context();
+    let app = cx.store.app;
     let has_failure = memo(move || {
         // The card at which failures begin has the same button.
         let has_flag = app.with(|it| it.cards.iter().any(|card| card.is_root_cause));
-        app.with(|it| it.failure.is_some()) && (!has_flag || page.layout.as_table.get())
+        app.with(|it| it.failure.is_some()) && (!has_flag || cx.layout.as_table.get())
     });
     let count = memo(move || app.with(|it| it.cards.iter().flat_map(CardView::warnings).count()));
     let warnings = move || match count.get() {
-        1 => page.lang.get().pick(&texts::ONE_WARNING).to_string(),
-        count => texts::warnings(count).text(page.lang.get()),
+        1 => cx.lang.get().pick(&texts::ONE_WARNING).to_string(),
+        count => texts::warnings(count).text(cx.lang.get()),
     };
     view! {
         <Show when=move || has_failure.get()>
-            <button type="button" class="app__link" on:click=move |_| show_cause(page)>
-                {localized(page, texts::WHY)}
+            <button type="button" class="app__link" on:click=move |_| show_cause(cx)>
+                {localized(cx, texts::WHY)}
             </button>
         </Show>
         <Show when=move || count.get() != 0>
-            <button type="button" class="app__warnings" on:click=move |_| page.layout.as_table.set(true)>
+            <button type="button" class="app__warnings" on:click=move |_| cx.layout.as_table.set(true)>
                 <Icon name="warning"/>
                 {warnings}
             </button>
@@ -100,21 +108,21 @@ pub fn AppTools() -> impl IntoView {
 }
 
 /// Shows the latest failed request, or else the latest degraded one.
-fn show_cause(page: Page) {
-    match page.store.app.with_untracked(|it| it.failure) {
-        Some(number) => show_failure(page, number),
-        None => show_degraded(page),
+fn show_cause(cx: AppContext) {
+    match cx.store.app.with_untracked(|it| it.failure) {
+        Some(number) => show_failure(cx.to(), number),
+        None => show_degraded(cx.to()),
     }
 }
 
-fn localized(page: Page, texts: Texts) -> impl Fn() -> &'static str + Copy + Send + Sync {
-    let lang = page.lang;
+fn localized(cx: AppContext, texts: Texts) -> impl Fn() -> &'static str + Copy + Send + Sync {
+    let lang = cx.lang;
     move || texts[lang.get()]
 }
 
 /// Returns a memo of a card. It is blank between the card's removal and that of its element.
-fn card_memo(page: Page, key: SmolStr) -> Memo<CardView> {
-    let app = page.store.app;
+fn card_memo(cx: AppContext, key: SmolStr) -> Memo<CardView> {
+    let app = cx.store.app;
     memo(move || app.with(|it| it.card(&key).cloned().unwrap_or_default()))
 }
 

@@ -4,10 +4,10 @@ use leptos::prelude::*;
 use smol_str::SmolStr;
 use web_sys::MouseEvent;
 
+use super::AppContext;
 use crate::actions::open_context_menu;
 use crate::derived::{distinct, memo};
 use crate::map::meters::meters;
-use crate::page::Page;
 use orrery_i18n::{app as texts, cluster, traffic};
 use orrery_view::focus;
 use orrery_view::node::{ComponentState, NodeCondition, Power, WorkerView};
@@ -26,9 +26,9 @@ fn broken_part(worker: &WorkerView) -> Option<Part> {
 
 /// Returns a node's state for the stylesheet, and in words. What is true of the machine comes
 /// before the condition, which the cluster learns late.
-fn state(page: Page, name: &SmolStr, pods: &[PodId]) -> Option<(&'static str, String)> {
-    let store = page.store;
-    let lang = page.lang.get();
+fn state(cx: AppContext, name: &SmolStr, pods: &[PodId]) -> Option<(&'static str, String)> {
+    let store = cx.store;
+    let lang = cx.lang.get();
     let worker = store.workers.cell(name).map(|cell| cell.get());
     let (power, condition) = match &worker {
         Some(worker) => (worker.power, worker.condition),
@@ -49,39 +49,39 @@ fn state(page: Page, name: &SmolStr, pods: &[PodId]) -> Option<(&'static str, St
     Some((slug, format!("{fact} · {status}")))
 }
 
-pub(super) fn all(page: Page, name: &SmolStr, pods: Memo<Vec<PodId>>) -> AnyView {
-    let store = page.store;
+pub(super) fn all(cx: AppContext, name: &SmolStr, pods: Memo<Vec<PodId>>) -> AnyView {
+    let store = cx.store;
     let title = name.to_string();
     let name = StoredValue::new(name.clone());
     let subject = move || Subject::node(&name.get_value());
-    let state = distinct(move || state(page, &name.get_value(), &pods.get()).unwrap_or_default());
+    let state = distinct(move || state(cx, &name.get_value(), &pods.get()).unwrap_or_default());
     let zone =
         memo(move || Some(store.workers.cell(&name.get_value())?.with(|it| it.zone.to_string())));
     let ports = memo(move || {
         let app = store.app.get();
         let ports = app.cards.iter().flat_map(|it| &it.services).flat_map(|it| &it.node_ports);
         let ports: Vec<String> = ports.map(i32::to_string).collect();
-        (!ports.is_empty()).then(|| texts::node_port(&ports.join(", ")).text(page.lang.get()))
+        (!ports.is_empty()).then(|| texts::node_port(&ports.join(", ")).text(cx.lang.get()))
     });
     let count = memo(move || {
         // A deleted pod may still be drawn.
         store.pods.track_keys();
         let stored = pods.get().iter().filter_map(|id| store.pods.cell(id)).count();
-        cluster::pods_count(stored).text(page.lang.get())
+        cluster::pods_count(stored).text(cx.lang.get())
     });
     let metered = move || {
         let is_asked = store.focus.with(|it| it.asks_for(focus::Part::Meters));
         store.workers.cell(&name.get_value()).filter(|_| is_asked)
     };
     let on_menu =
-        move |event: MouseEvent| open_context_menu(page, &event, &subject(), &name.get_value());
+        move |event: MouseEvent| open_context_menu(*cx, &event, &subject(), &name.get_value());
     view! {
         <button
             type="button"
             class="map__chassis app-node__case"
             data-state=move || state.with(|it| it.0)
             data-tip=move || state.get().1
-            on:click=move |_| page.select(subject())
+            on:click=move |_| cx.select(subject())
             on:contextmenu=on_menu
         >
             <b>{title}</b>" "
@@ -91,16 +91,16 @@ pub(super) fn all(page: Page, name: &SmolStr, pods: Memo<Vec<PodId>>) -> AnyView
         </button>
         <p class="app-node__head">
             <span class="app-node__port">{move || ports.get()}</span>
-            {rate(page, name.get_value())}
+            {rate(cx, name.get_value())}
         </p>
-        {move || metered().map(|worker| meters(page, worker))}
+        {move || metered().map(|worker| meters(cx.to(), worker))}
     }
     .into_any()
 }
 
 /// Renders the requests to a node's pods in the last second, and those that failed.
-fn rate(page: Page, node: SmolStr) -> AnyView {
-    let stream = page.store.traffic.stream;
+fn rate(cx: AppContext, node: SmolStr) -> AnyView {
+    let stream = cx.store.traffic.stream;
     let rate = distinct(move || {
         stream.with(|it| it.as_ref()?.nodes.iter().find(|it| it.node == node).cloned())
     });
@@ -110,9 +110,8 @@ fn rate(page: Page, node: SmolStr) -> AnyView {
             true => traffic::time_out_per_second(failed),
             false => traffic::fail_per_second(failed),
         };
-        Some(view! { <b>{text.text(page.lang.get())}</b> })
+        Some(view! { <b>{text.text(cx.lang.get())}</b> })
     };
-    let sent =
-        move || Some(traffic::per_second(&rate.get()?.sent.to_string()).text(page.lang.get()));
+    let sent = move || Some(traffic::per_second(&rate.get()?.sent.to_string()).text(cx.lang.get()));
     view! { {failures}" "<span class="app-node__rate">{sent}</span> }.into_any()
 }

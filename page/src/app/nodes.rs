@@ -3,11 +3,12 @@
 use leptos::prelude::*;
 use smol_str::SmolStr;
 
+use super::AppContext;
 use super::diagram::Scene;
 use super::{node_case, wires};
+use crate::context::context;
 use crate::derived::{distinct, memo};
 use crate::map::keyboard;
-use crate::page::{Page, page};
 use crate::pod_card::{KubeletProbe, PodCard};
 use orrery_ui_model::intent::Intent;
 use orrery_view::app::nodes::{NodesInput, NodesLayout};
@@ -39,8 +40,8 @@ pub(super) struct Placement {
 }
 
 /// Returns the nodes to draw, each with the user's pods.
-fn pods_by_node(page: Page, gone: &[PodView]) -> Vec<(SmolStr, Vec<PodId>)> {
-    let store = page.store;
+fn pods_by_node(cx: AppContext, gone: &[PodView]) -> Vec<(SmolStr, Vec<PodId>)> {
+    let store = cx.store;
     let with_pods = |name: SmolStr| {
         let mut pods = store.pods_of(Some(name.clone())).get();
         pods.retain(|id| {
@@ -66,9 +67,9 @@ fn pods_in(nodes: &[Slots]) -> Vec<PodId> {
 }
 
 /// Returns whether one of `pods` is known to have a probe that is drawn.
-fn has_probe(page: Page, pods: &[PodId]) -> bool {
-    let focus = page.store.focus.get();
-    pods.iter().filter_map(|id| page.store.pod_cards.get(id)).any(|pod| {
+fn has_probe(cx: AppContext, pods: &[PodId]) -> bool {
+    let focus = cx.store.focus.get();
+    pods.iter().filter_map(|id| cx.store.pod_cards.get(id)).any(|pod| {
         let mut probes = pod.containers.iter().flat_map(|it| &it.probes);
         probes.any(|probe| focus.shows(Part::of_probe(probe.kind)))
     })
@@ -82,8 +83,8 @@ fn needs_probe(focus: &Focus) -> bool {
 
 impl Placement {
     /// Places the nodes in `area`, while there is one.
-    pub(super) fn new(page: Page, area: Memo<Option<Rect>>) -> Self {
-        let store = page.store;
+    pub(super) fn new(cx: AppContext, area: Memo<Option<Rect>>) -> Self {
+        let store = cx.store;
         let gone = distinct(move || {
             store.traffic.stream.with(|it| Some(it.as_ref()?.gone.clone())).unwrap_or_default()
         });
@@ -99,7 +100,7 @@ impl Placement {
                 return Vec::new();
             }
             let before = before.map_or(&[][..], Vec::as_slice);
-            let nodes = pods_by_node(page, &gone.get());
+            let nodes = pods_by_node(cx, &gone.get());
             let most = nodes.iter().map(|(_, pods)| pods.len()).max().unwrap_or(0);
             // The cards keep their size while a rollout's extra pods come and go.
             let is_rolling = store.rollouts.with(|it| !it.in_progress.is_empty());
@@ -114,7 +115,7 @@ impl Placement {
             };
             nodes.into_iter().map(place).collect()
         });
-        let has_probes = distinct(move || has_probe(page, &nodes.with(|all| pods_in(all))));
+        let has_probes = distinct(move || has_probe(cx, &nodes.with(|all| pods_in(all))));
         let layout = memo(move || {
             let nodes = nodes.get();
             let cells = pods_in(&nodes).into_iter().filter_map(|id| store.pods.cell(&id));
@@ -150,31 +151,30 @@ impl Placement {
 
 #[component]
 pub(super) fn Nodes(scene: Scene) -> impl IntoView {
-    let page = page();
+    let cx: AppContext = context();
     let Placement { nodes, layout, .. } = scene.placement;
     let needs_details = memo(move || {
-        let is_asked =
-            page.store.focus.with(|it| it.asks_for_probe() || !it.highlighted.is_empty());
+        let is_asked = cx.store.focus.with(|it| it.asks_for_probe() || !it.highlighted.is_empty());
         is_asked || layout.with(|it| it.grid.size.needs_details())
     });
     Effect::new(move || {
         let is_wanted = needs_details.get();
-        untrack(|| page.send(Intent::PodCards(is_wanted)));
+        untrack(|| cx.send(Intent::PodCards(is_wanted)));
     });
-    on_cleanup(move || page.send(Intent::PodCards(false)));
+    on_cleanup(move || cx.send(Intent::PodCards(false)));
     let names =
         memo(move || nodes.with(|all| all.iter().map(|it| it.0.clone()).collect::<Vec<_>>()));
     view! {
         <For
             each=move || names.get()
             key=|name| name.clone()
-            children=move |name| node(page, scene, name)
+            children=move |name| node(cx, scene, name)
         />
-        {wires::all(page, scene)}
+        {wires::all(cx, scene)}
     }
 }
 
-fn node(page: Page, scene: Scene, name: SmolStr) -> AnyView {
+fn node(cx: AppContext, scene: Scene, name: SmolStr) -> AnyView {
     let Placement { nodes, layout, .. } = scene.placement;
     let own = name.clone();
     let at = memo(move || nodes.with(|all| all.iter().position(|it| it.0 == own)));
@@ -196,10 +196,10 @@ fn node(page: Page, scene: Scene, name: SmolStr) -> AnyView {
             role="group"
             aria-label=name.to_string()
             data-node=name.to_string()
-            on:keydown=move |event| keyboard::handle(page, &event)
+            on:keydown=move |event| keyboard::handle(cx.to(), &event)
         >
-            {node_case::all(page, &name, pods)}
-            <For each=move || pods.get() key=PodId::clone children=move |id| pod(page, scene, id)/>
+            {node_case::all(cx, &name, pods)}
+            <For each=move || pods.get() key=PodId::clone children=move |id| pod(cx, scene, id)/>
             {probe(pods, probe_bounds)}
         </div>
     }
@@ -218,10 +218,10 @@ fn probe(pods: Memo<Vec<PodId>>, bounds: Memo<Option<Rect>>) -> AnyView {
 }
 
 /// Returns a memo of a pod, which outlives the pod's deletion.
-fn pod_memo(page: Page, placement: Placement, id: PodId) -> Option<Memo<PodView>> {
+fn pod_memo(cx: AppContext, placement: Placement, id: PodId) -> Option<Memo<PodView>> {
     let current = move || {
         let gone = placement.gone.with(|all| all.iter().find(|it| it.id == id).cloned());
-        gone.or_else(|| page.store.pods.cell(&id).map(|it| it.get()))
+        gone.or_else(|| cx.store.pods.cell(&id).map(|it| it.get()))
     };
     let first = untrack(&current)?;
     Some(Memo::new(move |last: Option<&PodView>| {
@@ -229,9 +229,9 @@ fn pod_memo(page: Page, placement: Placement, id: PodId) -> Option<Memo<PodView>
     }))
 }
 
-fn pod(page: Page, scene: Scene, id: PodId) -> Option<AnyView> {
+fn pod(cx: AppContext, scene: Scene, id: PodId) -> Option<AnyView> {
     let layout = scene.placement.layout;
-    let pod = pod_memo(page, scene.placement, id.clone())?;
+    let pod = pod_memo(cx, scene.placement, id.clone())?;
     let own = id.clone();
     let slot = memo(move || scene.placement.place(&own).map_or(0, |(_, slot)| slot));
     let bounds = memo(move || {
@@ -245,7 +245,7 @@ fn pod(page: Page, scene: Scene, id: PodId) -> Option<AnyView> {
     let probed = vec![id.clone()];
     let size = distinct(move || layout.with(|it| it.grid.size));
     let traffic = distinct(move || {
-        page.store.traffic.stream.with(|stream| {
+        cx.store.traffic.stream.with(|stream| {
             let BackendView { answered, failed, is_endpoint, .. } =
                 *stream.as_ref()?.backend(&id)?;
             Some(PodTraffic { answered, failed, is_endpoint })

@@ -2,9 +2,9 @@
 
 use leptos::prelude::*;
 
+use super::AppContext;
 use crate::derived::{distinct, memo};
 use crate::map::keyboard;
-use crate::page::Page;
 use crate::pod_card::PodCard;
 use orrery_i18n::{Lang, app as texts, story, traffic};
 use orrery_view::app::{CardView, Tile};
@@ -20,18 +20,18 @@ pub(super) fn place(tile: &Tile, lang: Lang) -> String {
     }
 }
 
-pub(super) fn tiles(page: Page, card: Memo<CardView>) -> AnyView {
+pub(super) fn tiles(cx: AppContext, card: Memo<CardView>) -> AnyView {
     let none = move || {
         let text = card
-            .with(|it| it.tiles.is_empty().then(|| it.without_pods[page.lang.get()].to_string()))?;
+            .with(|it| it.tiles.is_empty().then(|| it.without_pods[cx.lang.get()].to_string()))?;
         Some(view! { <span class="app-card__none">{text}</span> })
     };
     view! {
-        <div class="app-card__tiles" on:keydown=move |event| keyboard::handle(page, &event)>
+        <div class="app-card__tiles" on:keydown=move |event| keyboard::handle(cx.to(), &event)>
             <For
                 each=move || card.with(|it| it.tiles.clone())
                 key=|tile| tile.pod.id.clone()
-                children=move |first| tile(page, card, first)
+                children=move |first| tile(cx, card, first)
             />
             {none}
         </div>
@@ -39,7 +39,7 @@ pub(super) fn tiles(page: Page, card: Memo<CardView>) -> AnyView {
     .into_any()
 }
 
-fn tile(page: Page, card: Memo<CardView>, first: Tile) -> AnyView {
+fn tile(cx: AppContext, card: Memo<CardView>, first: Tile) -> AnyView {
     let tile = distinct(move || {
         card.with(|it| {
             it.tiles.iter().find(|it| it.pod.id == first.pod.id).unwrap_or(&first).clone()
@@ -47,7 +47,7 @@ fn tile(page: Page, card: Memo<CardView>, first: Tile) -> AnyView {
     });
     let pod = memo(move || tile.with(|it| it.pod.clone()));
     let count = move || tile.with(|it| (it.count > 1).then(|| format!("×{}", it.count)));
-    let place = move || tile.with(|it| place(it, page.lang.get()));
+    let place = move || tile.with(|it| place(it, cx.lang.get()));
     view! {
         <div class="app-tile" class:app-tile--lost=move || pod.with(|it| it.is_last_reported)>
             <div class="app-tile__pod"><PodCard pod=pod size=Signal::stored(CardSize::Tile)/></div>
@@ -59,14 +59,14 @@ fn tile(page: Page, card: Memo<CardView>, first: Tile) -> AnyView {
 }
 
 /// Renders the number of a workload's pods of each revision, in their color.
-pub(super) fn revisions(page: Page, card: &CardView) -> Option<AnyView> {
+pub(super) fn revisions(cx: AppContext, card: &CardView) -> Option<AnyView> {
     let workload = card.object.as_ref()?;
-    let lang = page.lang.get();
+    let lang = cx.lang.get();
     // A pod can reach the page later than its revision does.
-    page.store.pods.with_keys(|_| ());
+    cx.store.pods.with_keys(|_| ());
     let mut counts: Vec<(Revision, usize)> = Vec::new();
-    for (id, revision) in &page.store.rollouts.get().pods {
-        let cell = page.store.pods.cell(id);
+    for (id, revision) in &cx.store.rollouts.get().pods {
+        let cell = cx.store.pods.cell(id);
         if cell.is_some_and(|cell| cell.with_untracked(|pod| pod.owner.id == *workload)) {
             match counts.iter_mut().find(|(known, _)| known == revision) {
                 Some((_, count)) => *count += 1,

@@ -3,30 +3,31 @@
 use leptos::prelude::*;
 use smol_str::SmolStr;
 
+use super::AppContext;
 use super::calls::PopoverState;
 use super::{card, card_memo, edge, localized, pods};
+use crate::context::context;
 use crate::derived::memo;
-use crate::page::{Page, page};
 use orrery_i18n::{Lang, app as texts};
 use orrery_view::app::{AppView, EdgeKind, EdgeView, Tile};
 
 #[component]
 pub(super) fn AppTable(popover: PopoverState) -> impl IntoView {
-    let page = page();
+    let cx: AppContext = context();
     let keys: Memo<Vec<SmolStr>> =
-        memo(move || page.store.app.with(|it| it.cards.iter().map(|it| it.key.clone()).collect()));
+        memo(move || cx.store.app.with(|it| it.cards.iter().map(|it| it.key.clone()).collect()));
     let heads = [texts::PART, texts::PODS, texts::SENDS_TO, texts::NOTES];
-    let heads = heads.map(|text| view! { <th scope="col">{localized(page, text)}</th> });
+    let heads = heads.map(|text| view! { <th scope="col">{localized(cx, text)}</th> });
     view! {
         <div class="app__table" on:pointerdown=move |_| popover.dismiss()>
             <table>
-                <caption>{localized(page, texts::INCOMPLETE)}</caption>
+                <caption>{localized(cx, texts::INCOMPLETE)}</caption>
                 <thead><tr>{heads.into_iter().collect_view()}</tr></thead>
                 <tbody>
                     <For
                         each=move || keys.get()
                         key=|key| key.clone()
-                        children=move |key| row(page, popover, key)
+                        children=move |key| row(cx, popover, key)
                     />
                 </tbody>
             </table>
@@ -34,26 +35,26 @@ pub(super) fn AppTable(popover: PopoverState) -> impl IntoView {
     }
 }
 
-fn row(page: Page, popover: PopoverState, key: SmolStr) -> AnyView {
-    let card = card_memo(page, key.clone());
+fn row(cx: AppContext, popover: PopoverState, key: SmolStr) -> AnyView {
+    let card = card_memo(cx, key.clone());
     let edges: Memo<Vec<String>> = memo(move || {
-        let app = page.store.app.get();
+        let app = cx.store.app.get();
         let own = app.edges.iter().filter(|it| app.cards[it.from].key == key);
-        own.map(|it| describe(&app, it, page.lang.get())).collect()
+        own.map(|it| describe(&app, it, cx.lang.get())).collect()
     });
     let cells = move || {
-        let lang = page.lang.get();
+        let lang = cx.lang.get();
         let card = card.get();
         let cause = card.is_root_cause.then(|| *lang.pick(&texts::ROOT_CAUSE));
         view! {
             <th scope="row">
-                {card::name(page, &card, lang)}
+                {card::name(cx, &card, lang)}
                 <p class="dim">{card.subtitle[lang].clone()}</p>
                 <strong>{cause}</strong>
             </th>
             <td>
                 {card.ready.map(|(ready, wanted)| texts::ready(ready, wanted).text(lang))}
-                {card.tiles.iter().map(|it| pod_line(page, it, lang)).collect_view()}
+                {card.tiles.iter().map(|it| pod_line(cx, it, lang)).collect_view()}
                 <strong>{card.trouble.as_ref().map(|it| it[lang].to_string())}</strong>
             </td>
             <td>
@@ -61,7 +62,7 @@ fn row(page: Page, popover: PopoverState, key: SmolStr) -> AnyView {
                 {card::calls_button(popover, &card, lang)}
             </td>
             <td>
-                {card.chips.iter().map(|it| card::chip(page, popover, &card, it)).collect_view()}
+                {card.chips.iter().map(|it| card::chip(cx, popover, &card, it)).collect_view()}
             </td>
         }
         .into_any()
@@ -69,7 +70,7 @@ fn row(page: Page, popover: PopoverState, key: SmolStr) -> AnyView {
     view! { <tr>{cells}</tr> }.into_any()
 }
 
-fn pod_line(page: Page, tile: &Tile, lang: Lang) -> AnyView {
+fn pod_line(cx: AppContext, tile: &Tile, lang: Lang) -> AnyView {
     let others = if tile.count > 1 { format!(" +{}", tile.count - 1) } else { String::new() };
     let text = format!(
         "{}{others} · {} · {}",
@@ -78,7 +79,7 @@ fn pod_line(page: Page, tile: &Tile, lang: Lang) -> AnyView {
         pods::place(tile, lang)
     );
     let pod = tile.pod.subject();
-    let select = move |_| page.select(pod.clone());
+    let select = move |_| cx.select(pod.clone());
     view! { <button type="button" class="app-chip" on:click=select>{text}</button> }.into_any()
 }
 

@@ -6,10 +6,10 @@ use std::fmt::Write as _;
 use leptos::prelude::*;
 use smol_str::SmolStr;
 
+use super::AppContext;
 use super::diagram::Scene;
 use crate::derived::{distinct, memo};
 use crate::dom;
-use crate::page::Page;
 use crate::traffic::selected_failure;
 use orrery_view::app::{AppView, CardKind};
 use orrery_view::geometry::Point;
@@ -33,8 +33,8 @@ struct Link {
     has_wire: bool,
 }
 
-fn links(page: Page, scene: Scene, stream: Option<&StreamView>) -> Vec<Link> {
-    let app = page.store.app.get();
+fn links(cx: AppContext, scene: Scene, stream: Option<&StreamView>) -> Vec<Link> {
+    let app = cx.store.app.get();
     let mut links = Vec::new();
     for (track, card) in app.cards.iter().filter(|card| !card.services.is_empty()).enumerate() {
         for service in &card.services {
@@ -56,7 +56,7 @@ fn links(page: Page, scene: Scene, stream: Option<&StreamView>) -> Vec<Link> {
                 add(backend.pod.clone(), backend.is_endpoint, backend.is_in_rules || is_gone);
             }
             for id in scene.placement.pods().into_iter().filter(|_| route.is_none()) {
-                let cell = page.store.pods.cell(&id);
+                let cell = cx.store.pods.cell(&id);
                 if cell.is_some_and(|it| it.with(|pod| service.endpoints.contains(&pod.ip))) {
                     add(id, true, true);
                 }
@@ -119,11 +119,11 @@ impl Ways {
     }
 }
 
-pub(super) fn all(page: Page, scene: Scene) -> AnyView {
-    let traffic = page.store.traffic;
-    let links = distinct(move || traffic.stream.with(|it| links(page, scene, it.as_ref())));
+pub(super) fn all(cx: AppContext, scene: Scene) -> AnyView {
+    let traffic = cx.store.traffic;
+    let links = distinct(move || traffic.stream.with(|it| links(cx, scene, it.as_ref())));
     let edges =
-        distinct(move || traffic.stream.with(|it| edges_of(&page.store.app.get(), it.as_ref()?)));
+        distinct(move || traffic.stream.with(|it| edges_of(&cx.store.app.get(), it.as_ref()?)));
     let wire = move |link: &Link| {
         let start = scene.geometry.with(|it| it.way_down(&link.card))?;
         let (node, slot) = scene.placement.place(&link.pod)?;
@@ -148,9 +148,9 @@ pub(super) fn all(page: Page, scene: Scene) -> AnyView {
     });
     let is_still = dom::prefers_reduced_motion();
     let dots = memo(move || {
-        let is_playing = page.store.playing.get();
+        let is_playing = cx.store.playing.get();
         let mut dots = if is_still && is_playing { Vec::new() } else { traffic.dots.get() };
-        let is_selected = !is_playing && selected_failure(page).is_some();
+        let is_selected = !is_playing && selected_failure(cx.to()).is_some();
         if let Some(failure) = traffic.failure.get().filter(|_| is_selected) {
             dots.insert(
                 0,

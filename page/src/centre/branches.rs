@@ -4,9 +4,11 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 
+use super::CentreContext;
+use crate::context::context;
 use crate::derived::distinct;
 use crate::icons::Icon;
-use crate::page::{Centre, Page, page};
+use crate::page::Centre;
 use crate::widgets::menu::{Group, Item, MenuButton};
 use orrery_i18n::{Lang, compare, timebar};
 use orrery_ui_model::intent::Intent;
@@ -25,16 +27,16 @@ pub fn name_of(branch: &BranchView, lang: Lang) -> String {
 /// The branch menu; hidden while there is only one branch.
 #[component]
 pub fn Branches() -> impl IntoView {
-    let page = page();
-    let branches = page.store.branches;
-    let current = distinct(move || page.store.clock.with(|clock| clock.branch));
+    let cx: CentreContext = context();
+    let branches = cx.store.branches;
+    let current = distinct(move || cx.store.clock.with(|clock| clock.branch));
     let shown = move || {
-        let lang = page.lang.get();
+        let lang = cx.lang.get();
         branches.with(|all| all.iter().find(|b| b.id == current.get()).map(|b| name_of(b, lang)))
     };
     view! {
         <Show when=move || branches.with(|all| { all.len() > 1 })>
-            <MenuButton id="branch-menu" title=&timebar::BRANCH groups=menu>
+            <MenuButton id="branch-menu" title=&timebar::BRANCH groups=|cx| menu(cx.to())>
                 <Icon name="branch"/>
                 <span class="branches__name">{shown}</span>
                 <Icon name="chevron-down"/>
@@ -44,10 +46,10 @@ pub fn Branches() -> impl IntoView {
 }
 
 /// Returns the branches to switch to, and those to compare with; none while there is only one.
-pub fn menu(page: Page) -> Vec<Group> {
-    let lang = page.lang.get_untracked();
-    let current = page.store.clock.with_untracked(|clock| clock.branch);
-    let branches = page.store.branches.get_untracked();
+pub fn menu(cx: CentreContext) -> Vec<Group> {
+    let lang = cx.lang.get_untracked();
+    let current = cx.store.clock.with_untracked(|clock| clock.branch);
+    let branches = cx.store.branches.get_untracked();
     if branches.len() < 2 {
         return Vec::new();
     }
@@ -59,19 +61,19 @@ pub fn menu(page: Page) -> Vec<Group> {
                 _ => format!("{} {:.80}", instant(branch.from), branch.name),
             },
             checked: id == current,
-            ..Item::new(&name_of(branch, lang), move || page.send(Intent::Branch(id)))
+            ..Item::new(&name_of(branch, lang), move || cx.send(Intent::Branch(id)))
         }
     };
     let compare = |branch: &BranchView| {
         let id = branch.id;
         let on_choose = Arc::new(move || {
-            page.show_view(Centre::Map);
-            page.send(Intent::Compare(Some(id)));
+            cx.show_view(Centre::Map);
+            cx.send(Intent::Compare(Some(id)));
         });
         Item { on_choose, ..switch(branch) }
     };
     // Standalone etcd members have no map to compare.
-    let others = branches.iter().filter(|it| it.id != current && page.store.workers.len() > 0);
+    let others = branches.iter().filter(|it| it.id != current && cx.store.workers.len() > 0);
     vec![
         Group::new(timebar::BRANCH[lang], branches.iter().map(switch).collect()),
         Group::new(compare::WITH[lang], others.map(compare).collect()),

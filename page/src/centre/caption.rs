@@ -2,10 +2,12 @@
 
 use leptos::prelude::*;
 
+use super::CentreContext;
 use crate::close_up::zoom_component;
+use crate::context::context;
 use crate::derived::{distinct, memo};
 use crate::icons::Icon;
-use crate::page::{Centre, Page, page};
+use crate::page::Centre;
 use crate::text::RichText;
 use crate::widgets::{Button, ButtonKind};
 use crate::{story, url, workspace};
@@ -21,18 +23,18 @@ use orrery_view::story::{Sentence, plain};
 
 #[component]
 pub fn Caption() -> impl IntoView {
-    let page = page();
-    let caption = page.store.caption;
+    let cx: CentreContext = context();
+    let caption = cx.store.caption;
     let kind = memo(move || caption.with(|it| it.kind));
     let sentence = memo(move || {
-        let own = (kind.get() == CaptionKind::Empty).then(|| before_first_command(page)).flatten();
-        own.unwrap_or_else(|| caption.with(|it| page.lang.get().pick(&it.text).clone()))
+        let own = (kind.get() == CaptionKind::Empty).then(|| before_first_command(cx)).flatten();
+        own.unwrap_or_else(|| caption.with(|it| cx.lang.get().pick(&it.text).clone()))
     });
     let text = memo(move || sentence.with(|it| plain(it)));
     let number = memo(move || caption.with(|it| it.number));
     let number = move || {
         let (number, total) = number.get()?;
-        let text = texts::step_of(number, total).text(page.lang.get());
+        let text = texts::step_of(number, total).text(cx.lang.get());
         let is_failure = kind.get() == CaptionKind::FailedStep;
         Some(
             view! { <span class="caption__step" class:caption__step--failed=is_failure>{text}</span> },
@@ -49,7 +51,7 @@ pub fn Caption() -> impl IntoView {
     };
     let of_kind = move |kind| {
         let is_its = move |it: &&CaptionButton| std::mem::discriminant(*it) == kind;
-        button(page, memo(move || caption.with(|it| it.buttons.iter().find(is_its).cloned())))
+        button(cx, memo(move || caption.with(|it| it.buttons.iter().find(is_its).cloned())))
     };
     view! {
         <div class="caption">
@@ -61,20 +63,20 @@ pub fn Caption() -> impl IntoView {
                 </p>
             </div>
             <For each=buttons key=|kind| *kind children=of_kind/>
-            {move || (kind.get() == CaptionKind::Empty).then(|| workspace::last_work::button(page))}
+            {move || (kind.get() == CaptionKind::Empty).then(|| workspace::last_work::button(cx.to()))}
             <Rewound/>
         </div>
     }
 }
 
 /// Returns what only the page knows: that it has an Apply button, or that its engine is not up.
-fn before_first_command(page: Page) -> Option<Sentence> {
-    let store = page.store;
-    let lang = page.lang.get();
-    let is_new = store.applied.with(Vec::is_empty) && page.engine.queued.with(Vec::is_empty);
-    let has_apply = url::shows_editor(page)
-        && page.centre.get() != Centre::Raft
-        && !page.mode.has_lesson()
+fn before_first_command(cx: CentreContext) -> Option<Sentence> {
+    let store = cx.store;
+    let lang = cx.lang.get();
+    let is_new = store.applied.with(Vec::is_empty) && cx.engine.queued.with(Vec::is_empty);
+    let has_apply = url::shows_editor(*cx)
+        && cx.centre.get() != Centre::Raft
+        && !cx.mode.has_lesson()
         && !store.tutorial.is_reading();
     match is_new && has_apply {
         true => Some(emphasized(texts::INVITATION[lang])),
@@ -85,10 +87,10 @@ fn before_first_command(page: Page) -> Option<Sentence> {
     }
 }
 
-fn button(page: Page, button: Memo<Option<CaptionButton>>) -> AnyView {
+fn button(cx: CentreContext, button: Memo<Option<CaptionButton>>) -> AnyView {
     let Some(first) = button.get_untracked() else { return ().into_any() };
     let label = move || {
-        let lang = page.lang.get();
+        let lang = cx.lang.get();
         Some(match button.get()? {
             CaptionButton::StepThrough(_) => narrator::STEP_THROUGH[lang].to_owned(),
             CaptionButton::Why(_) => texts::WHY[lang].to_owned(),
@@ -107,8 +109,8 @@ fn button(page: Page, button: Memo<Option<CaptionButton>>) -> AnyView {
         _ => ("caption-more", "zoom-in"),
     };
     let zooms = matches!(first, CaptionButton::WhyNode(_) | CaptionButton::LookInside(_));
-    let is_shown = memo(move || !zooms || page.store.component.with(Option::is_none));
-    let on_click = move |_| button.get_untracked().into_iter().for_each(|it| press(page, it));
+    let is_shown = memo(move || !zooms || cx.store.component.with(Option::is_none));
+    let on_click = move |_| button.get_untracked().into_iter().for_each(|it| press(cx, it));
     let is_main = matches!(first, CaptionButton::StepThrough(_));
     let kind = if is_main { ButtonKind::Primary } else { ButtonKind::Plain };
     view! {
@@ -119,31 +121,31 @@ fn button(page: Page, button: Memo<Option<CaptionButton>>) -> AnyView {
     .into_any()
 }
 
-fn press(page: Page, button: CaptionButton) {
+fn press(cx: CentreContext, button: CaptionButton) {
     match button {
-        CaptionButton::StepThrough(subject) => story::step_through(page, subject),
-        CaptionButton::Why(object) => story::explain(page, &object),
-        CaptionButton::WhyNode(_) => zoom_component(page, Component::Scheduler),
-        CaptionButton::LookInside(component) => zoom_component(page, component),
-        CaptionButton::AllSteps => story::show_all_steps(page),
-        CaptionButton::Skip(wait) => page.send(Intent::SkipAhead(wait)),
-        CaptionButton::Interrupt(shell) => page.send(Intent::Shell(shell, ShellInput::Interrupt)),
+        CaptionButton::StepThrough(subject) => story::step_through(cx.to(), subject),
+        CaptionButton::Why(object) => story::explain(cx.to(), &object),
+        CaptionButton::WhyNode(_) => zoom_component(cx.to(), Component::Scheduler),
+        CaptionButton::LookInside(component) => zoom_component(cx.to(), component),
+        CaptionButton::AllSteps => story::show_all_steps(cx.to()),
+        CaptionButton::Skip(wait) => cx.send(Intent::SkipAhead(wait)),
+        CaptionButton::Interrupt(shell) => cx.send(Intent::Shell(shell, ShellInput::Interrupt)),
     }
 }
 
 /// The button that jumps to the present, shown while paused in the past.
 #[component]
 fn Rewound() -> impl IntoView {
-    let page = page();
+    let cx: CentreContext = context();
     let is_shown = distinct(move || {
-        page.store.clock.with(|it| it.is_rewound() && !it.playing)
-            && !page.mode.has_story()
-            && !page.mode.has_lesson()
+        cx.store.clock.with(|it| it.is_rewound() && !it.playing)
+            && !cx.mode.has_story()
+            && !cx.mode.has_lesson()
     });
     view! {
         <Show when=move || is_shown.get()>
-            <span class="rewound" data-tip=move || timebar::REWOUND_HINT[page.lang.get()]>
-                <Button icon="return" on_click=move |_| page.send(Intent::Seek(SeekTo::Now))>
+            <span class="rewound" data-tip=move || timebar::REWOUND_HINT[cx.lang.get()]>
+                <Button icon="return" on_click=move |_| cx.send(Intent::Seek(SeekTo::Now))>
                     <span class="caption__label">{crate::text::t(&timebar::BACK_TO_NOW)}</span>
                 </Button>
             </span>

@@ -2,8 +2,9 @@
 
 use leptos::prelude::*;
 
+use super::CentreContext;
+use crate::context::context;
 use crate::derived::memo;
-use crate::page::{Page, page};
 use crate::panel::{blocks, panel_memo};
 use crate::text::t;
 use crate::widgets::IconButton;
@@ -21,40 +22,40 @@ pub enum Place {
 }
 
 /// Renders the panels while `place` is theirs.
-pub fn at(page: Page, place: Place) -> AnyView {
+pub fn at(cx: CentreContext, place: Place) -> AnyView {
     let is_shown = memo(move || {
-        let is_taken = page.mode.has_lesson()
-            || page.store.editing.with(Option::is_some)
-            || page.store.comparison.with(Option::is_some);
-        let has_column = !page.mode.is_embed() && !page.layout.is_phone.get() && !is_taken;
-        page.workspace.is_started() && has_column == (place == Place::LeftColumn)
+        let is_taken = cx.mode.has_lesson()
+            || cx.store.editing.with(Option::is_some)
+            || cx.store.comparison.with(Option::is_some);
+        let has_column = !cx.mode.is_embed() && !cx.layout.is_phone.get() && !is_taken;
+        cx.workspace.is_started() && has_column == (place == Place::LeftColumn)
     });
     (move || is_shown.get().then(|| view! { <MachinePanels/> })).into_any()
 }
 
 #[component]
 fn MachinePanels() -> impl IntoView {
-    let page = page();
+    let cx: CentreContext = context();
     // A challenge has its own hints and its own end.
-    let drill = panel_memo(page, move || {
-        page.store.interactive.with(Option::is_none).then_some(Topic::Drill)
+    let drill = panel_memo(cx.to(), move || {
+        cx.store.interactive.with(Option::is_none).then_some(Topic::Drill)
     });
-    let machine = panel_memo(page, || Some(Topic::Machine));
+    let machine = panel_memo(cx.to(), || Some(Topic::Machine));
     let has_drill = memo(move || drill.with(|panel| !panel.blocks.is_empty()));
-    let is_logged_in = memo(move || page.store.shells.is_logged_in());
+    let is_logged_in = memo(move || cx.store.shells.is_logged_in());
     for is_on in [has_drill, is_logged_in] {
         Effect::new(move || {
-            if is_on.get() && !untrack(|| page.mode.has_lesson()) {
-                page.layout.fit_terminal(Some(WORK_HEIGHT));
-                page.layout.close_details();
+            if is_on.get() && !untrack(|| cx.mode.has_lesson()) {
+                cx.layout.fit_terminal(Some(WORK_HEIGHT));
+                cx.layout.close_details();
             }
         });
     }
     // Phones have no room for the details beside the cluster.
-    let is_open = RwSignal::new(page.layout.width.get_untracked() >= 700.0);
+    let is_open = RwSignal::new(cx.layout.width.get_untracked() >= 700.0);
     let shown = move || {
         let limit = if is_open.get() { usize::MAX } else { 1 };
-        blocks::all(page, machine.get().blocks.into_iter().take(limit).collect())
+        blocks::all(cx.to(), machine.get().blocks.into_iter().take(limit).collect())
     };
     let collapse = move |event: web_sys::KeyboardEvent| {
         if event.key() == "Escape" {
@@ -64,7 +65,7 @@ fn MachinePanels() -> impl IntoView {
     view! {
         <div class="machine">
             <div class="machine__drill" aria-live="polite">
-                <div class="info-panel">{move || blocks::all(page, drill.get().blocks)}</div>
+                <div class="info-panel">{move || blocks::all(cx.to(), drill.get().blocks)}</div>
             </div>
             <Show when=move || machine.with(|panel| !panel.blocks.is_empty())>
                 <section class="machine__details" aria-label=t(&dashboards::MACHINE) on:keydown=collapse>
@@ -72,7 +73,7 @@ fn MachinePanels() -> impl IntoView {
                     <IconButton
                         icon=Signal::derive(move || if is_open.get() { "up" } else { "down" })
                         label=Signal::derive(move || {
-                            dashboards::MACHINE_TOGGLE_DETAILS[page.lang.get()].to_string()
+                            dashboards::MACHINE_TOGGLE_DETAILS[cx.lang.get()].to_string()
                         })
                         on_click=move |_| is_open.update(|open| *open = !*open)
                     />

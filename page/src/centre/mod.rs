@@ -16,33 +16,41 @@ use super::derived::{distinct, memo};
 use super::loading::LoadingProgress;
 use super::map::ClusterMap;
 use super::network::Network;
-use super::page::{Centre, page};
+use super::page::Centre;
 use super::panel::Dashboard;
 use super::picture_choice::ShowEverything;
 use super::raft::RaftSandbox;
 use super::stress::{RunBar, is_watching};
 use super::text::t;
 use super::widgets::Button;
+use crate::context::{context, feature_context};
 use orrery_i18n::{layout, overview};
+
+feature_context! {
+    CentreContext {
+        engine: crate::engine::Engine,
+        workspace: crate::workspace::WorkspaceState,
+    }
+}
 
 #[component]
 pub fn CentrePanel() -> impl IntoView {
-    let page = page();
-    let has_engine = move || page.workspace.is_started();
-    let is_comparing = distinct(move || page.store.comparison.with(Option::is_some));
-    let centre = distinct(move || page.centre.get());
-    let has_component = distinct(move || page.store.component.with(Option::is_some));
+    let cx: CentreContext = context();
+    let has_engine = move || cx.workspace.is_started();
+    let is_comparing = distinct(move || cx.store.comparison.with(Option::is_some));
+    let centre = distinct(move || cx.centre.get());
+    let has_component = distinct(move || cx.store.component.with(Option::is_some));
     let is_zoomed =
-        distinct(move || page.store.close_up.with(Option::is_some) || has_component.get());
-    let is_map = move || page.centre.get() == Centre::Map && !is_comparing.get();
+        distinct(move || cx.store.close_up.with(Option::is_some) || has_component.get());
+    let is_map = move || cx.centre.get() == Centre::Map && !is_comparing.get();
     let is_app = move || centre.get() == Centre::App && !is_comparing.get();
-    let is_sampled = distinct(move || page.store.overview.get().is_some_and(|it| it.is_sampled));
-    let is_table = move || page.layout.as_table.get() && (is_map() || is_app()) && !is_zoomed.get();
+    let is_sampled = distinct(move || cx.store.overview.get().is_some_and(|it| it.is_sampled));
+    let is_table = move || cx.layout.as_table.get() && (is_map() || is_app()) && !is_zoomed.get();
     let is_incomplete =
-        move || is_sampled.get() && !is_map() && !is_app() && page.centre.get() != Centre::Raft;
-    let is_run = distinct(move || is_watching(page));
+        move || is_sampled.get() && !is_map() && !is_app() && cx.centre.get() != Centre::Raft;
+    let is_run = distinct(move || is_watching(cx.to()));
     let sheets =
-        memo(move || page.store.lesson.get().map(|it| it.sheets.clone()).unwrap_or_default());
+        memo(move || cx.store.lesson.get().map(|it| it.sheets.clone()).unwrap_or_default());
     let has_sheets = distinct(move || sheets.with(|it| !it.all.is_empty()));
     view! {
         <div class="centre" class:centre--noted=move || is_incomplete() || is_run.get() || has_sheets.get()>
@@ -54,12 +62,12 @@ pub fn CentrePanel() -> impl IntoView {
                     <Show when=is_map><ShowEverything/></Show>
                     <Show when=move || is_app() && !is_zoomed.get()><AppTools/></Show>
                     <Show when=is_table>
-                        <Button on_click=move |_| page.layout.as_table.set(false)>
+                        <Button on_click=move |_| cx.layout.as_table.set(false)>
                             {t(&layout::AS_PICTURE)}
                         </Button>
                     </Show>
                 </div>
-                {move || has_sheets.get().then(|| sheets::sheets(page, sheets))}
+                {move || has_sheets.get().then(|| sheets::sheets(cx, sheets))}
                 <Show when=is_incomplete>
                     <p class="centre__note">{t(&overview::PICTURE_IS_SAMPLED)}</p>
                 </Show>
@@ -79,7 +87,7 @@ pub fn CentrePanel() -> impl IntoView {
                 Centre::Network => has_engine().then(|| view! { <Network/> }).into_any(),
                 Centre::Objects => has_engine().then(|| view! { <Dashboard/> }).into_any(),
             }}
-            {machine::at(page, machine::Place::Centre)}
+            {machine::at(cx, machine::Place::Centre)}
         </div>
     }
 }

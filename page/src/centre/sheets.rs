@@ -2,15 +2,15 @@
 
 use leptos::prelude::*;
 
-use crate::page::Page;
+use super::CentreContext;
 use crate::text::t;
 use orrery_i18n::story::kind_name;
 use orrery_i18n::{Lang, player as texts};
 use orrery_view::player::{FieldView, Sheet, Sheets};
 
-pub fn sheets(page: Page, sheets: Memo<Sheets>) -> AnyView {
+pub fn sheets(cx: CentreContext, sheets: Memo<Sheets>) -> AnyView {
     let items = move || {
-        let lang = page.lang.get();
+        let lang = cx.lang.get();
         let Sheets { all, left_out } = sheets.get();
         let more = (left_out > 0)
             .then(|| view! { <li class="sheets__more">{format!("+{left_out}")}</li> });

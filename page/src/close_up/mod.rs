@@ -7,8 +7,9 @@ use leptos::prelude::*;
 use web_sys::MouseEvent;
 
 use crate::actions::open_context_menu;
+use crate::context::{context, feature_context};
 use crate::derived::memo;
-use crate::page::{Centre, Page, page};
+use crate::page::Centre;
 use crate::pod_card::render::{picture, ticks};
 use crate::widgets::{Button, IconButton};
 use orrery_i18n::{chrome, pod_card as texts};
@@ -21,6 +22,12 @@ pub use zoom::{
     zoom_group,
 };
 
+feature_context! {
+    CloseUpContext {
+        close_up: CloseUpState,
+    }
+}
+
 #[derive(Clone, Copy, Default)]
 pub struct CloseUpState {
     /// The `id` of the element from which the close-up was opened.
@@ -30,38 +37,38 @@ pub struct CloseUpState {
 /// The `id` of the button that closes the close-up.
 const BACK: &str = "close-up-back";
 
-fn back_label(page: Page) -> &'static str {
-    match page.centre.get() {
-        Centre::App => texts::BACK_TO_APP[page.lang.get()],
-        _ => texts::BACK_TO_MAP[page.lang.get()],
+fn back_label(cx: CloseUpContext) -> &'static str {
+    match cx.centre.get() {
+        Centre::App => texts::BACK_TO_APP[cx.lang.get()],
+        _ => texts::BACK_TO_MAP[cx.lang.get()],
     }
 }
 
 #[component]
 pub fn CloseUp() -> impl IntoView {
-    let page = page();
-    let shown = page.store.close_up;
+    let cx: CloseUpContext = context();
+    let shown = cx.store.close_up;
     let name = memo(move || shown.get().map(|it| it.pod.name.to_string()).unwrap_or_default());
     let color = memo(move || {
         let Some(view) = shown.get() else { return String::new() };
-        let revision = page.store.rollouts.with(|it| it.revision(&view.pod.id));
+        let revision = cx.store.rollouts.with(|it| it.revision(&view.pod.id));
         let slot = rollout::color(view.pod.owner.slot, revision.map_or(0, |it| it.shade));
         format!("--owner:var(--owner-{slot})")
     });
     let successor = memo(move || shown.get()?.successor.clone());
     let follow = move || {
         let pod = successor.get()?;
-        let label = texts::SUCCESSOR[page.lang.get()];
-        let open = move |_| zoom(page, pod.clone());
+        let label = texts::SUCCESSOR[cx.lang.get()];
+        let open = move |_| zoom(cx, pod.clone());
         Some(view! { <Button on_click=open>{label}</Button> }.into_any())
     };
     let open_menu = move |event: MouseEvent| {
         if let Some(view) = shown.get_untracked() {
-            open_context_menu(page, &event, &view.pod.subject(), &view.pod.name);
+            open_context_menu(*cx, &event, &view.pod.subject(), &view.pod.name);
         }
     };
-    let on_key = crate::dom::on_escape(move || leave_zoom(page));
-    let ticks = ticks(page, Signal::stored(true));
+    let on_key = crate::dom::on_escape(move || leave_zoom(cx));
+    let ticks = ticks(cx.to(), Signal::stored(true));
     let headline = move |cx: Context| close_up::headline(cx, &*shown.get()?);
     let inside = move |cx: Context| {
         ticks.track();
@@ -70,28 +77,28 @@ pub fn CloseUp() -> impl IntoView {
     view! {
         <div class="close-up" style=move || color.get() on:keydown=on_key>
             <div class="close-up__bar">
-                <p class="close-up__headline">{picture(page, Box::new(headline))}</p>
+                <p class="close-up__headline">{picture(cx.to(), Box::new(headline))}</p>
                 {follow}
                 <IconButton
                     icon="more"
                     id="close-up-actions"
                     menu=true
                     label=Signal::derive(move || {
-                        chrome::actions_of(&name.get()).plain(page.lang.get())
+                        chrome::actions_of(&name.get()).plain(cx.lang.get())
                     })
                     disabled=Signal::derive(move || shown.get().is_none_or(|it| it.is_gone))
                     on_click=open_menu
                 />
-                <Button id=BACK icon="zoom-out" on_click=move |_| leave_zoom(page)>
-                    {move || back_label(page)}
+                <Button id=BACK icon="zoom-out" on_click=move |_| leave_zoom(cx)>
+                    {move || back_label(cx)}
                 </Button>
             </div>
             <section
                 class="close-up__port"
                 tabindex="0"
-                aria-label=move || texts::close_up(&name.get()).text(page.lang.get())
+                aria-label=move || texts::close_up(&name.get()).text(cx.lang.get())
             >
-                {picture(page, Box::new(inside))}
+                {picture(cx.to(), Box::new(inside))}
             </section>
         </div>
     }

@@ -3,9 +3,10 @@
 use leptos::prelude::*;
 use web_sys::KeyboardEvent;
 
+use super::CloseUpContext;
 use crate::dom;
 use crate::icons::Icon;
-use crate::page::{Centre, LayoutPanel, Page};
+use crate::page::{Centre, LayoutPanel};
 use crate::widgets::menu::{Group, Item};
 use orrery_i18n::pod_card as texts;
 use orrery_ui_model::intent::Intent;
@@ -23,23 +24,23 @@ fn is_zoomable(subject: &Subject) -> bool {
     }
 }
 
-fn zoom_subject(page: Page, subject: &Subject) {
+fn zoom_subject(cx: CloseUpContext, subject: &Subject) {
     match subject {
-        Subject::Object(id) => zoom(page, id.clone()),
-        Subject::Place(at) => Component::at(at).into_iter().for_each(|it| zoom_component(page, it)),
+        Subject::Object(id) => zoom(cx, id.clone()),
+        Subject::Place(at) => Component::at(at).into_iter().for_each(|it| zoom_component(cx, it)),
         _ => {}
     }
 }
 
 /// Renders the zoom button of the Details header, if `subject` has a close-up.
-pub fn details_button(page: Page, subject: &Subject) -> Option<AnyView> {
-    is_zoomable(subject).then(|| zoom_button(page, subject.clone(), Some("inspect-zoom")))
+pub fn details_button(cx: CloseUpContext, subject: &Subject) -> Option<AnyView> {
+    is_zoomable(subject).then(|| zoom_button(cx, subject.clone(), Some("inspect-zoom")))
 }
 
 /// Renders the button that opens a close-up. Without an `id` it is that of a map's card,
 /// where the keyboard has a shortcut instead.
-pub fn zoom_button(page: Page, subject: Subject, id: Option<&'static str>) -> AnyView {
-    let label = move || texts::ZOOM[page.lang.get()];
+pub fn zoom_button(cx: CloseUpContext, subject: Subject, id: Option<&'static str>) -> AnyView {
+    let label = move || texts::ZOOM[cx.lang.get()];
     let class = if id.is_some() { "icon-button icon-button--small" } else { "pod__zoom" };
     view! {
         <button
@@ -50,7 +51,7 @@ pub fn zoom_button(page: Page, subject: Subject, id: Option<&'static str>) -> An
             aria-label=label
             data-tip=label
             data-key=id.is_none().then_some("Z")
-            on:click=move |_| zoom_subject(page, &subject)
+            on:click=move |_| zoom_subject(cx, &subject)
         >
             <Icon name="zoom-in"/>
         </button>
@@ -59,78 +60,78 @@ pub fn zoom_button(page: Page, subject: Subject, id: Option<&'static str>) -> An
 }
 
 /// Opens the close-up of a pod or a Service, and moves the focus into it.
-pub fn zoom(page: Page, id: ObjectId) {
+pub fn zoom(cx: CloseUpContext, id: ObjectId) {
     if id.kind == "Service" {
-        return crate::network::look_inside(page, id);
+        return crate::network::look_inside(cx.to(), id);
     }
-    open(page, Intent::Zoom(Some(id)));
+    open(cx, Intent::Zoom(Some(id)));
 }
 
 /// Opens the close-up of a component, and moves the focus into it.
-pub fn zoom_component(page: Page, component: Component) {
-    open(page, Intent::ZoomComponent(component));
+pub fn zoom_component(cx: CloseUpContext, component: Component) {
+    open(cx, Intent::ZoomComponent(component));
 }
 
-fn is_open(page: Page) -> bool {
-    page.store.close_up.with_untracked(Option::is_some)
-        || page.store.component.with_untracked(Option::is_some)
+fn is_open(cx: CloseUpContext) -> bool {
+    cx.store.close_up.with_untracked(Option::is_some)
+        || cx.store.component.with_untracked(Option::is_some)
 }
 
-fn open(page: Page, intent: Intent) {
-    if !is_open(page) {
+fn open(cx: CloseUpContext, intent: Intent) {
+    if !is_open(cx) {
         let opener = document().active_element().map(|it| it.id());
-        page.close_up.opener.set_value(opener.unwrap_or_default());
+        cx.close_up.opener.set_value(opener.unwrap_or_default());
     }
-    if !matches!(page.centre.get_untracked(), Centre::App | Centre::Map) {
-        page.show_view(Centre::Map);
+    if !matches!(cx.centre.get_untracked(), Centre::App | Centre::Map) {
+        cx.show_view(Centre::Map);
     }
-    page.end_comparison();
-    page.layout.panel.set(LayoutPanel::Centre);
-    page.send(intent);
-    page.after_response(Box::new(|| dom::focus_soon(super::BACK)));
+    cx.end_comparison();
+    cx.layout.panel.set(LayoutPanel::Centre);
+    cx.send(intent);
+    cx.after_response(Box::new(|| dom::focus_soon(super::BACK)));
 }
 
 /// Opens a close-up if the key is Z.
-pub fn zoom_by_key(page: Page, event: &KeyboardEvent, subject: &Subject) {
+pub fn zoom_by_key(cx: CloseUpContext, event: &KeyboardEvent, subject: &Subject) {
     let is_modified = event.ctrl_key() || event.alt_key() || event.meta_key();
     let is_z = latin_key(event.key(), &event.code()).eq_ignore_ascii_case("z");
-    if is_z && !is_modified && page.single_keys.get_untracked() {
+    if is_z && !is_modified && cx.single_keys.get_untracked() {
         event.prevent_default();
-        zoom_subject(page, subject);
+        zoom_subject(cx, subject);
     }
 }
 
 /// Returns the menu group that opens the close-up of `subject`, unless that is open.
-pub fn zoom_group(page: Page, subject: &Subject) -> Option<Group> {
-    let open = page.store.close_up.get_untracked().map(|it| it.pod.subject());
+pub fn zoom_group(cx: CloseUpContext, subject: &Subject) -> Option<Group> {
+    let open = cx.store.close_up.get_untracked().map(|it| it.pod.subject());
     let subject =
         Some(subject.clone()).filter(|it| is_zoomable(it) && Some(it) != open.as_ref())?;
-    let label = texts::ZOOM[page.lang.get_untracked()];
-    let item = Item::new(label, move || zoom_subject(page, &subject));
+    let label = texts::ZOOM[cx.lang.get_untracked()];
+    let item = Item::new(label, move || zoom_subject(cx, &subject));
     Some(Group { title: String::new(), items: vec![item] })
 }
 
 /// Closes the close-up, if one is open.
-pub fn end_zoom(page: Page) {
-    if is_open(page) {
-        page.send(Intent::Zoom(None));
+pub fn end_zoom(cx: CloseUpContext) {
+    if is_open(cx) {
+        cx.send(Intent::Zoom(None));
     }
 }
 
 /// Closes the close-up, and focuses what opened it, or else its pod, or else the centre.
-pub fn leave_zoom(page: Page) {
-    if !is_open(page) {
+pub fn leave_zoom(cx: CloseUpContext) {
+    if !is_open(cx) {
         return;
     }
-    let pod = page.store.close_up.get_untracked().map(|it| MapKey::Pod(it.pod.id.clone()));
-    let opener = page.close_up.opener.try_update_value(std::mem::take).unwrap_or_default();
+    let pod = cx.store.close_up.get_untracked().map(|it| MapKey::Pod(it.pod.id.clone()));
+    let opener = cx.close_up.opener.try_update_value(std::mem::take).unwrap_or_default();
     let restore = move || {
         dom::focus("centre");
         pod.iter().for_each(|it| dom::focus(&it.dom_id()));
         dom::focus(&opener);
     };
-    end_zoom(page);
+    end_zoom(cx);
     // A picture draws its pods a frame after it has been measured.
     let next_frame = move || request_animation_frame(restore);
-    page.after_worker(Box::new(move || request_animation_frame(next_frame)));
+    cx.after_worker(Box::new(move || request_animation_frame(next_frame)));
 }

@@ -3,10 +3,11 @@
 use leptos::html;
 use leptos::prelude::*;
 
+use super::ConsoleContext;
+use crate::context::context;
 use crate::derived::memo;
 use crate::dom;
 use crate::icons::Icon;
-use crate::page::{Page, page};
 use crate::text::{Message, PlainText, label, t};
 use crate::widgets::menu::{Group, Item};
 use crate::widgets::{Button, Empty};
@@ -24,7 +25,7 @@ const ROW_HEIGHT_PX: f64 = 26.0;
 /// The activity log. Only its filter lasts while it is hidden.
 #[component]
 pub fn ActivityLog() -> impl IntoView {
-    let is_shown = page().layout.shows_activity;
+    let is_shown = context::<ConsoleContext>().layout.shows_activity;
     let filter =
         RwSignal::new(StreamFilter { kinds: DEFAULT_KINDS.to_vec(), ..StreamFilter::default() });
     view! { <Show when=move || is_shown.get()><Log filter=filter/></Show> }
@@ -32,21 +33,21 @@ pub fn ActivityLog() -> impl IntoView {
 
 #[component]
 fn Log(filter: RwSignal<StreamFilter>) -> impl IntoView {
-    let page = page();
+    let cx: ConsoleContext = context();
     let viewport =
         RwSignal::new(Viewport { row_px: ROW_HEIGHT_PX, height_px: 0.0, scroll_px: 0.0 });
     let list: NodeRef<html::Div> = NodeRef::new();
-    let total = memo(move || page.store.stream.with(|stream| stream.total));
+    let total = memo(move || cx.store.stream.with(|stream| stream.total));
     let rows = memo(move || viewport.get().rows(total.get().max(1)));
     Effect::new(move || {
         let rows = rows.get();
         let query = StreamQuery { filter: filter.get(), first: rows.start, count: rows.len() };
-        page.send(Intent::Stream(query));
+        cx.send(Intent::Stream(query));
     });
     dom::on_resize(list, move |_, height| {
         viewport.update(|viewport| viewport.height_px = height);
     });
-    follow_current_row(page, list, viewport);
+    follow_current_row(cx, list, viewport);
     let on_scroll = move |_| {
         if let Some(list) = list.get_untracked() {
             let scroll_px = f64::from(list.scroll_top());
@@ -81,8 +82,8 @@ fn icon_and_name(kind: RecordKind) -> (&'static str, Message) {
 }
 
 /// Keeps the row for the current time scrolled into view.
-fn follow_current_row(page: Page, list: NodeRef<html::Div>, viewport: RwSignal<Viewport>) {
-    let current = memo(move || page.store.stream.with(|stream| stream.current));
+fn follow_current_row(cx: ConsoleContext, list: NodeRef<html::Div>, viewport: RwSignal<Viewport>) {
+    let current = memo(move || cx.store.stream.with(|stream| stream.current));
     let height = memo(move || viewport.with(|viewport| viewport.height_px));
     Effect::new(move || {
         // Reading the memo subscribes this effect to it.
@@ -103,7 +104,7 @@ fn Rows(
     total: Memo<usize>,
     filter: RwSignal<StreamFilter>,
 ) -> impl IntoView {
-    let stream = page().store.stream;
+    let stream = context::<ConsoleContext>().store.stream;
     let height = move || format!("height:{}px", total.get() as f64 * ROW_HEIGHT_PX);
     let current = memo(move || stream.with(|stream| stream.current));
     view! {
@@ -136,15 +137,15 @@ fn ActivityRow(
     /// The index of the row for the current time.
     current: Memo<Option<usize>>,
 ) -> impl IntoView {
-    let page = page();
+    let cx: ConsoleContext = context();
     let is_current = move || current.get() == Some(index);
     let event = StoredValue::new(row.deed.clone());
-    let sentence = move || story::event(&event.get_value(), page.lang.get());
+    let sentence = move || story::event(&event.get_value(), cx.lang.get());
     let (icon, _) = icon_and_name(row.kind);
     let go = move |_| {
-        page.send(Intent::Seek(SeekTo::Position(row.position)));
+        cx.send(Intent::Seek(SeekTo::Position(row.position)));
         if let Some(subject) = row.subject.clone() {
-            page.select(subject);
+            cx.select(subject);
         }
     };
     view! {
@@ -166,9 +167,8 @@ fn ActivityRow(
 
 #[component]
 fn Filters(filter: RwSignal<StreamFilter>) -> impl IntoView {
-    let page = page();
-    let total =
-        move || panels::record_rows(page.store.stream.with(|s| s.total)).text(page.lang.get());
+    let cx: ConsoleContext = context();
+    let total = move || panels::record_rows(cx.store.stream.with(|s| s.total)).text(cx.lang.get());
     view! {
         <div class="record__filters">
             <label class="record__search">
@@ -221,18 +221,18 @@ fn KindToggle(kind: RecordKind, filter: RwSignal<StreamFilter>) -> impl IntoView
 
 #[component]
 fn HostFilter(filter: RwSignal<StreamFilter>) -> impl IntoView {
-    let page = page();
+    let cx: ConsoleContext = context();
     let shown = move || {
         let host = filter.with(|filter| filter.host.clone());
         host.map_or_else(
-            || panels::RECORD_ALL_HOSTS[page.lang.get()].to_string(),
+            || panels::RECORD_ALL_HOSTS[cx.lang.get()].to_string(),
             |host| host.to_string(),
         )
     };
     let open = move |event: web_sys::MouseEvent| {
-        let lang = page.lang.get_untracked();
+        let lang = cx.lang.get_untracked();
         let now = filter.with_untracked(|filter| filter.host.clone());
-        let hosts = page.store.stream.with_untracked(|stream| stream.hosts.clone());
+        let hosts = cx.store.stream.with_untracked(|stream| stream.hosts.clone());
         let title = if hosts.len() < HOSTS_MAX { "" } else { panels::RECORD_FIRST_HOSTS[lang] };
         let all = std::iter::once(None).chain(hosts.into_iter().map(Some));
         let items = all.map(|host| {
@@ -244,7 +244,7 @@ fn HostFilter(filter: RwSignal<StreamFilter>) -> impl IntoView {
             }
         });
         let group = Group { title: title.to_owned(), items: items.collect() };
-        page.menu.open_below(&event, panels::RECORD[lang].to_string(), vec![group]);
+        cx.menu.open_below(&event, panels::RECORD[lang].to_string(), vec![group]);
     };
     view! {
         <button

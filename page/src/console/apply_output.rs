@@ -4,37 +4,39 @@ use std::time::Duration;
 
 use leptos::prelude::*;
 
+use super::ConsoleContext;
+use crate::context::context;
 use crate::derived::memo;
-use crate::page::{LayoutPanel, Page, page};
+use crate::page::LayoutPanel;
 use crate::text::t;
 use orrery_i18n::{chrome, panels};
 use orrery_ui_model::shells::ApplyResult;
 
 /// Returns a memo of the last command's result, if that command applied a manifest.
-pub fn apply_output(page: Page) -> Memo<Option<ApplyResult>> {
-    memo(move || page.store.shells.list.with(|list| list.applied.clone()))
+pub fn apply_output(cx: ConsoleContext) -> Memo<Option<ApplyResult>> {
+    memo(move || cx.store.shells.list.with(|list| list.applied.clone()))
 }
 
 /// Goes from the editor to the map after a successful apply, where only one of them is in view. A
 /// lesson's task may take several edits, so it keeps the editor.
-pub fn show_map_after_apply(page: Page) {
+pub fn show_map_after_apply(cx: ConsoleContext) {
     /// The time for which the editor stays in view.
     const DELAY: Duration = Duration::from_millis(400);
-    let output = apply_output(page);
+    let output = apply_output(cx);
     let hides_map = move || {
-        page.layout.shows_one_panel()
-            && page.layout.panel.get() == LayoutPanel::Editor
-            && page.store.lesson.with(|it| it.as_ref().is_none_or(|it| it.step.is_action))
+        cx.layout.shows_one_panel()
+            && cx.layout.panel.get() == LayoutPanel::Editor
+            && cx.store.lesson.with(|it| it.as_ref().is_none_or(|it| it.step.is_action))
     };
     Effect::new(move || {
         let seen = output.get().filter(|it| it.refusal.is_none());
         // A reset or a rewind can also make an earlier apply the last output.
-        if seen.is_none() || !page.editor.has_just_applied.get_value() || !untrack(hides_map) {
+        if seen.is_none() || !cx.editor.has_just_applied.get_value() || !untrack(hides_map) {
             return;
         }
         let show = move || {
             if output.get() == seen && hides_map() {
-                page.layout.panel.set(LayoutPanel::Centre);
+                cx.layout.panel.set(LayoutPanel::Centre);
                 crate::dom::focus_soon("centre");
             }
         };
@@ -45,7 +47,7 @@ pub fn show_map_after_apply(page: Page) {
 /// kubectl's refusal of a manifest; takes no space for `None`.
 #[component]
 pub fn ApplyReport(#[prop(into)] output: Signal<Option<ApplyResult>>) -> impl IntoView {
-    let lang = page().lang;
+    let lang = context::<ConsoleContext>().lang;
     move || {
         let text = output.get()?.refusal?;
         Some(view! {

@@ -4,9 +4,9 @@ use leptos::html;
 use leptos::prelude::*;
 use web_sys::{Event, KeyboardEvent};
 
+use super::ConsoleContext;
 use super::shells::intent;
 use crate::dom::pasted_text;
-use crate::page::Page;
 use crate::storage::TAB;
 use orrery_ui_model::console::{History, edit_line};
 use orrery_ui_model::shells::ShellInput;
@@ -53,18 +53,18 @@ pub fn edit(node: NodeRef<html::Input>, event: &KeyboardEvent, key: &str) -> boo
 }
 
 /// Runs a line and adds it to the history.
-pub fn submit(page: Page, shell: u8, history: StoredValue<History>, line: String) {
+pub fn submit(cx: ConsoleContext, shell: u8, history: StoredValue<History>, line: String) {
     history.update_value(|history| {
         history.push(&line);
         TAB.put(HISTORY, &history.to_text());
     });
-    page.layout.open_terminal();
-    page.run_command(intent(page, shell, ShellInput::Type(line)));
+    cx.layout.open_terminal();
+    cx.run_command(intent(cx, shell, ShellInput::Type(line)));
 }
 
 /// Runs the complete lines of a pasted block one by one. The rest stays in the input.
 pub fn on_paste(
-    page: Page,
+    cx: ConsoleContext,
     shell: u8,
     history: StoredValue<History>,
     node: NodeRef<html::Input>,
@@ -77,14 +77,14 @@ pub fn on_paste(
     }
     let Some((before, after)) = around_selection(node) else { return };
     event.prevent_default();
-    page.layout.open_terminal();
+    cx.layout.open_terminal();
     let text = before + &text.replace("\r\n", "\n");
     let (complete, rest) = text.rsplit_once('\n').unwrap_or_default();
     match complete.lines().count() {
         0..=LINES_MAX => {
-            complete.split('\n').for_each(|line| submit(page, shell, history, line.to_owned()))
+            complete.split('\n').for_each(|line| submit(cx, shell, history, line.to_owned()))
         }
-        _ => page.run_command(intent(page, shell, ShellInput::Type(complete.to_owned()))),
+        _ => cx.run_command(intent(cx, shell, ShellInput::Type(complete.to_owned()))),
     }
     set_input(node, rest, &after);
 }

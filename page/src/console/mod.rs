@@ -8,13 +8,21 @@ pub mod terminal;
 
 use leptos::prelude::*;
 
-use super::page::{LayoutPanel, page};
+use super::page::LayoutPanel;
+use crate::context::{context, feature_context};
+
+feature_context! {
+    ConsoleContext {
+        editor: crate::editor::EditorState,
+        engine: crate::engine::Engine,
+    }
+}
 
 #[component]
 pub fn Console() -> impl IntoView {
-    let page = page();
-    let shows_activity = page.layout.shows_activity;
-    Effect::new(move || match page.layout.panel.get() {
+    let cx: ConsoleContext = context();
+    let shows_activity = cx.layout.shows_activity;
+    Effect::new(move || match cx.layout.panel.get() {
         LayoutPanel::Terminal => shows_activity.set(false),
         LayoutPanel::Activity => shows_activity.set(true),
         _ => {}

@@ -2,11 +2,12 @@
 
 use leptos::prelude::*;
 
+use super::ConsoleContext;
 use super::input_line::HISTORY;
 use super::terminal::{INPUT, Terminal};
+use crate::context::context;
 use crate::derived::memo;
 use crate::dom;
-use crate::page::{Page, page};
 use crate::storage::TAB;
 use crate::text::{label, t};
 use crate::widgets::IconButton;
@@ -17,8 +18,8 @@ use orrery_ui_model::shells::{ShellInput, ShellList};
 
 /// Returns the intent for input to a shell. An only shell is not named, so that its input also
 /// suits a session that is still loading.
-pub fn intent(page: Page, number: u8, input: ShellInput) -> Intent {
-    let is_alone = page.store.shells.list.with_untracked(|list| list.tabs.len() == 1);
+pub fn intent(cx: ConsoleContext, number: u8, input: ShellInput) -> Intent {
+    let is_alone = cx.store.shells.list.with_untracked(|list| list.tabs.len() == 1);
     match input {
         ShellInput::Type(line) if is_alone => Intent::Type(line),
         ShellInput::Complete(line) if is_alone => Intent::Complete(line),
@@ -29,8 +30,8 @@ pub fn intent(page: Page, number: u8, input: ShellInput) -> Intent {
 
 /// Returns the intent for a command in a lesson's text. It stands for typing, so it continues an
 /// open `ssh` or `kubectl exec`.
-pub fn lesson_intent(page: Page, line: String) -> Intent {
-    let shells = page.store.shells;
+pub fn lesson_intent(cx: ConsoleContext, line: String) -> Intent {
+    let shells = cx.store.shells;
     // A button may have run in another shell since the login.
     let candidates =
         [untrack(|| shells.latest()), shells.get(shells.layout.get_untracked().focused)];
@@ -46,8 +47,8 @@ pub fn lesson_intent(page: Page, line: String) -> Intent {
 
 #[component]
 pub fn ShellPanes() -> impl IntoView {
-    let page = page();
-    let shells = page.store.shells;
+    let cx: ConsoleContext = context();
+    let shells = cx.store.shells;
     let saved = TAB.find(HISTORY).unwrap_or_default();
     let history = StoredValue::new(History::from_text(&saved));
     let numbers = memo(move || shells.list.with(ShellList::numbers));
@@ -57,7 +58,7 @@ pub fn ShellPanes() -> impl IntoView {
             <div
                 class="shells__pane"
                 role="group"
-                aria-label=move || texts::shell(number).text(page.lang.get())
+                aria-label=move || texts::shell(number).text(cx.lang.get())
                 class:shells__pane--focused=move || shells.layout.get().focused == number
                 hidden=move || !shells.layout.get().shows(number)
                 on:focusin=move |_| shells.focus(number)
@@ -69,17 +70,17 @@ pub fn ShellPanes() -> impl IntoView {
     };
     let open = move |_| {
         if let Some(number) = shells.list.with_untracked(ShellList::unused) {
-            open_or_close(page, number, ShellInput::Open);
+            open_or_close(cx, number, ShellInput::Open);
         }
     };
     let waiting = move || {
-        let text = |line: &String| texts::waiting(line).text(page.lang.get());
+        let text = |line: &String| texts::waiting(line).text(cx.lang.get());
         shells.list.with(|list| list.waiting.iter().map(text).collect::<Vec<_>>().join("\n"))
     };
     view! {
         <div class="shells" class:shells--one=is_alone>
             <div class="shells__bar" role="group" aria-label=t(&texts::SHELLS)>
-                {move || (numbers.with(Vec::len) != 1).then(|| tabs(page, numbers.get()))}
+                {move || (numbers.with(Vec::len) != 1).then(|| tabs(cx, numbers.get()))}
                 <IconButton
                     icon="plus"
                     class="icon-button--small"
@@ -96,14 +97,14 @@ pub fn ShellPanes() -> impl IntoView {
     }
 }
 
-fn open_or_close(page: Page, number: u8, input: ShellInput) {
-    page.send(Intent::Shell(number, input));
-    page.after_worker(Box::new(|| dom::focus_soon(INPUT)));
+fn open_or_close(cx: ConsoleContext, number: u8, input: ShellInput) {
+    cx.send(Intent::Shell(number, input));
+    cx.after_worker(Box::new(|| dom::focus_soon(INPUT)));
 }
 
 /// Renders the tabs, and the button that shows a second shell.
-fn tabs(page: Page, numbers: Vec<u8>) -> AnyView {
-    let shells = page.store.shells;
+fn tabs(cx: ConsoleContext, numbers: Vec<u8>) -> AnyView {
+    let shells = cx.store.shells;
     let toggle = move |_| {
         let mut layout = shells.layout.get_untracked();
         let other = shells.list.with_untracked(|list| Some(list.companion(layout.focused)?.number));
@@ -111,7 +112,7 @@ fn tabs(page: Page, numbers: Vec<u8>) -> AnyView {
         shells.layout.set(layout);
     };
     view! {
-        <div class="shells__tabs">{numbers.into_iter().map(|it| tab(page, it)).collect_view()}</div>
+        <div class="shells__tabs">{numbers.into_iter().map(|it| tab(cx, it)).collect_view()}</div>
         <IconButton
             icon="panel-right"
             class="icon-button--small"
@@ -124,8 +125,8 @@ fn tabs(page: Page, numbers: Vec<u8>) -> AnyView {
 }
 
 /// Renders a tab. Two can be on at once, so it is a toggle button.
-fn tab(page: Page, number: u8) -> AnyView {
-    let shells = page.store.shells;
+fn tab(cx: ConsoleContext, number: u8) -> AnyView {
+    let shells = cx.store.shells;
     let command = move || shells.list.with(|list| list.tab(number)?.command.clone());
     view! {
         <div class="shells__tab">
@@ -138,14 +139,14 @@ fn tab(page: Page, number: u8) -> AnyView {
                     dom::focus_soon(INPUT);
                 }
             >
-                {move || texts::shell(number).text(page.lang.get())}
+                {move || texts::shell(number).text(cx.lang.get())}
                 <code>{command}</code>
             </button>
             <IconButton
                 icon="close"
                 class="icon-button--small"
-                label=Signal::derive(move || texts::close(number).text(page.lang.get()))
-                on_click=move |_| open_or_close(page, number, ShellInput::Close)
+                label=Signal::derive(move || texts::close(number).text(cx.lang.get()))
+                on_click=move |_| open_or_close(cx, number, ShellInput::Close)
             />
         </div>
     }

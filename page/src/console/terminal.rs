@@ -11,11 +11,12 @@ use leptos::prelude::*;
 use smol_str::SmolStr;
 use web_sys::KeyboardEvent;
 
+use super::ConsoleContext;
 use super::input_line::{edit, on_paste, set_input, submit};
 use super::shells::intent;
+use crate::context::context;
 use crate::dom;
 use crate::icons::Icon;
-use crate::page::{Page, page};
 use crate::store::Shell;
 use crate::text::t;
 use orrery_i18n::{chrome, layout, panels, shells as texts, shorten, timebar};
@@ -43,7 +44,7 @@ const DOUBLE_CLICK: Duration = Duration::from_millis(300);
 
 #[component]
 pub fn Terminal(shell: Shell, history: StoredValue<History>) -> impl IntoView {
-    let page = page();
+    let cx: ConsoleContext = context();
     let lines = shell.lines;
     let output: NodeRef<html::Div> = NodeRef::new();
     let input: NodeRef<html::Input> = NodeRef::new();
@@ -85,7 +86,7 @@ pub fn Terminal(shell: Shell, history: StoredValue<History>) -> impl IntoView {
             >
                 <div class="terminal__lines">
                     <For
-                        each=move || shown_lines(page, shell)
+                        each=move || shown_lines(cx, shell)
                         key=|(number, _)| *number
                         children=|(_, line)| view! { <OutputLine line=line/> }
                     />
@@ -99,9 +100,9 @@ pub fn Terminal(shell: Shell, history: StoredValue<History>) -> impl IntoView {
 }
 
 /// Returns the terminal's lines, with each hint in the page's language.
-fn shown_lines(page: Page, shell: Shell) -> Vec<(u64, Line)> {
+fn shown_lines(cx: ConsoleContext, shell: Shell) -> Vec<(u64, Line)> {
     let mut lines = shell.lines.get();
-    let lang = page.lang.get();
+    let lang = cx.lang.get();
     lines.retain(|(_, line)| line.kind.is_shown_in(lang));
     lines
 }
@@ -109,7 +110,7 @@ fn shown_lines(page: Page, shell: Shell) -> Vec<(u64, Line)> {
 /// The commands queued while the engine downloads and the cluster boots.
 #[component]
 fn Queued() -> impl IntoView {
-    let queued = page().engine.queued;
+    let queued = context::<ConsoleContext>().engine.queued;
     let line = |line: String| view! { <div class="terminal__queued">{line}</div> };
     move || {
         let lines = queued.get();
@@ -124,7 +125,7 @@ fn Queued() -> impl IntoView {
 
 #[component]
 fn OutputLine(line: Line) -> impl IntoView {
-    let page = page();
+    let cx: ConsoleContext = context();
     let class = match line.kind {
         LineKind::Prompt => "terminal__line terminal__line--prompt",
         LineKind::Output if line.has_columns() => "terminal__line terminal__line--columns",
@@ -136,7 +137,7 @@ fn OutputLine(line: Line) -> impl IntoView {
         let label = label.to_owned();
         let command = command.to_owned();
         let text = line.text();
-        let run = move |_| page.run_command(Intent::Run(command.clone()));
+        let run = move |_| cx.run_command(Intent::Run(command.clone()));
         return view! {
             <div class=class>
                 {text}
@@ -156,23 +157,23 @@ fn OutputLine(line: Line) -> impl IntoView {
     let mut end = 0;
     let pieces = line.pieces.into_iter().map(move |Piece { text, link }| {
         end += text.len();
-        let marked = cited_text(page, whole.clone(), end - text.len()..end);
+        let marked = cited_text(cx, whole.clone(), end - text.len()..end);
         match link {
             None => marked,
-            Some(subject) => name_link(page, marked, subject),
+            Some(subject) => name_link(cx, marked, subject),
         }
     });
     view! { <div class=class>{pieces.collect_view()}</div> }.into_any()
 }
 
 /// Renders a piece of a line, and marks the values that the picture highlights.
-fn cited_text(page: Page, line: SmolStr, piece: Range<usize>) -> AnyView {
+fn cited_text(cx: ConsoleContext, line: SmolStr, piece: Range<usize>) -> AnyView {
     let run = |(text, is_cited): (&str, bool)| match is_cited {
         true => view! { <mark class="cited">{text.to_owned()}</mark> }.into_any(),
         false => text.to_owned().into_any(),
     };
     let runs = move || {
-        let runs = page.store.citations.with(|cited| citation::runs(&line, piece.clone(), cited));
+        let runs = cx.store.citations.with(|cited| citation::runs(&line, piece.clone(), cited));
         runs.into_iter().map(run).collect_view()
     };
     runs.into_any()
@@ -204,8 +205,8 @@ fn command_text(text: String) -> AnyView {
 /// Renders an object's name. A click inspects the object, and a double click selects the name.
 ///
 /// The element is no `<button>`, in which browsers start no text selection.
-fn name_link(page: Page, name: AnyView, subject: Subject) -> AnyView {
-    let inspect = Callback::new(move |()| page.select(subject.clone()));
+fn name_link(cx: ConsoleContext, name: AnyView, subject: Subject) -> AnyView {
+    let inspect = Callback::new(move |()| cx.select(subject.clone()));
     let on_click = move |event: web_sys::MouseEvent| {
         event.stop_propagation();
         if event.detail() > 1 {
@@ -216,7 +217,7 @@ fn name_link(page: Page, name: AnyView, subject: Subject) -> AnyView {
             return;
         }
         // Inspecting may hide the terminal, which must wait for a second click.
-        let delay = if page.layout.shows_one_panel() { DOUBLE_CLICK } else { Duration::ZERO };
+        let delay = if cx.layout.shows_one_panel() { DOUBLE_CLICK } else { Duration::ZERO };
         set_timeout(move || _ = no_selection().then(|| inspect.try_run(())), delay);
     };
     let on_key = move |event: KeyboardEvent| {
@@ -240,10 +241,10 @@ pub fn TraceButton(
     /// The command to trace.
     subject: Subject,
 ) -> impl IntoView {
-    let page = page();
+    let cx: ConsoleContext = context();
     let label = t(&panels::TRACE_COMMAND);
     let chosen = subject.clone();
-    let is_on = move || page.selected.with(|selected| selected.as_ref() == Some(&chosen));
+    let is_on = move || cx.selected.with(|selected| selected.as_ref() == Some(&chosen));
     view! {
         <button
             type="button"
@@ -252,7 +253,7 @@ pub fn TraceButton(
             aria-pressed=move || is_on().to_string()
             on:click=move |event| {
                 event.stop_propagation();
-                page.select(subject.clone());
+                cx.select(subject.clone());
             }
         >
             <Icon name="steps"/>
@@ -269,9 +270,9 @@ fn Prompt(
     /// The input element.
     node: NodeRef<html::Input>,
 ) -> impl IntoView {
-    let page = page();
+    let cx: ConsoleContext = context();
     let number = shell.number;
-    let send = move |input| page.send(intent(page, number, input));
+    let send = move |input| cx.send(intent(cx, number, input));
     // After Escape, Tab moves the focus instead of completing.
     let tab_exits = StoredValue::new(false);
     let typed = move || node.get_untracked().map(|input| input.value()).unwrap_or_default();
@@ -280,13 +281,13 @@ fn Prompt(
         if event.is_composing() || event.key_code() == 229 {
             return;
         }
-        if handle_completion(page, shell, &event, node, tab_exits) {
+        if handle_completion(cx, shell, &event, node, tab_exits) {
             return;
         }
         let key = latin_key(event.key(), &event.code());
         let changed = match key.as_str() {
             "Enter" => {
-                submit(page, number, history, typed());
+                submit(cx, number, history, typed());
                 Some(String::new())
             }
             "ArrowUp" => history.try_update_value(|history| history.older(&typed())).flatten(),
@@ -321,17 +322,17 @@ fn Prompt(
             <span class="terminal__sign" aria-hidden="true">{move || prompt_text(shell)}</span>
             <input
                 node_ref=node
-                id=move || (page.store.shells.layout.get().focused == number).then_some(INPUT)
+                id=move || (cx.store.shells.layout.get().focused == number).then_some(INPUT)
                 class="terminal__input"
                 aria-label=t(&panels::TERMINAL_INPUT)
-                placeholder=move || hint(page, shell)
+                placeholder=move || hint(cx, shell)
                 autocomplete="off"
                 {..dom::no_autocorrect()}
                 enterkeyhint="send"
                 on:keydown=on_key
-                on:paste=move |event| on_paste(page, number, history, node, &event)
+                on:paste=move |event| on_paste(cx, number, history, node, &event)
             />
-            <Show when=move || is_busy(page, shell)>
+            <Show when=move || is_busy(cx, shell)>
                 <button type="button" class="terminal__stop" on:click=move |_| send(ShellInput::Interrupt)>
                     {t(&texts::INTERRUPT)}
                 </button>
@@ -350,32 +351,32 @@ fn prompt_text(shell: Shell) -> String {
 }
 
 /// Returns whether a program runs. One in a story has ended by the time that the user can type.
-fn is_busy(page: Page, shell: Shell) -> bool {
-    shell.busy.get() && !page.mode.has_story()
+fn is_busy(cx: ConsoleContext, shell: Shell) -> bool {
+    shell.busy.get() && !cx.mode.has_story()
 }
 
 /// Returns the input's placeholder.
-fn hint(page: Page, shell: Shell) -> String {
-    let lang = page.lang.get();
-    let text = match (is_busy(page, shell), shell.in_container.get().as_deref()) {
+fn hint(cx: ConsoleContext, shell: Shell) -> String {
+    let lang = cx.lang.get();
+    let text = match (is_busy(cx, shell), shell.in_container.get().as_deref()) {
         _ if shell.is_continued.get() => "",
-        (true, _) if !page.store.playing.get() => panels::TERMINAL_PAUSED[lang],
+        (true, _) if !cx.store.playing.get() => panels::TERMINAL_PAUSED[lang],
         (true, _) => panels::TERMINAL_BUSY[lang],
         (false, Some("# ")) => panels::TERMINAL_IN_CONTAINER[lang],
         (false, Some(_)) => panels::TERMINAL_READS[lang],
         (false, None) if shell.prompt.with(Option::is_some) => panels::TERMINAL_LOGGED_IN[lang],
-        (false, None) if page.store.has_only_etcd() => panels::TERMINAL_HINT_ETCD[lang],
-        (false, None) if !page.store.shells.has_lines() => layout::TRY_NODES[lang],
-        (false, None) => return [panels::TERMINAL_HINT[lang], &namespace_flag(page)].concat(),
+        (false, None) if cx.store.has_only_etcd() => panels::TERMINAL_HINT_ETCD[lang],
+        (false, None) if !cx.store.shells.has_lines() => layout::TRY_NODES[lang],
+        (false, None) => return [panels::TERMINAL_HINT[lang], &namespace_flag(cx)].concat(),
     };
     text.to_owned()
 }
 
 /// Returns the flag with which `kubectl get pods` finds the user's application.
-fn namespace_flag(page: Page) -> String {
-    page.store.objects.track_keys();
-    page.store.pods.track_keys();
-    let namespace = page.store.picture.with_value(|picture| {
+fn namespace_flag(cx: ConsoleContext) -> String {
+    cx.store.objects.track_keys();
+    cx.store.pods.track_keys();
+    let namespace = cx.store.picture.with_value(|picture| {
         let pods: Vec<ObjectId> = picture.pods.values().map(|pod| pod.object()).collect();
         app_namespace(&mut picture.objects.keys().chain(&pods))
     });
@@ -385,7 +386,7 @@ fn namespace_flag(page: Page) -> String {
 /// Requests tab completion if the key calls for it, otherwise clears the completions. Returns
 /// whether the key was consumed.
 fn handle_completion(
-    page: Page,
+    cx: ConsoleContext,
     shell: Shell,
     event: &KeyboardEvent,
     node: NodeRef<html::Input>,
@@ -395,8 +396,8 @@ fn handle_completion(
     if key == "Tab" && !event.shift_key() && !tab_exits.get_value() && at_end(node) {
         event.prevent_default();
         let typed = node.get_untracked().map(|input| input.value()).unwrap_or_default();
-        page.layout.open_terminal();
-        page.send(intent(page, shell.number, ShellInput::Complete(typed)));
+        cx.layout.open_terminal();
+        cx.send(intent(cx, shell.number, ShellInput::Complete(typed)));
         return true;
     }
     tab_exits.set_value(key == "Escape");
@@ -452,11 +453,11 @@ fn no_selection() -> bool {
 /// Announces new output to screen readers: short output verbatim, long output as a line count.
 #[component]
 fn OutputAnnouncer(shell: Shell) -> impl IntoView {
-    let page = page();
+    let cx: ConsoleContext = context();
     let seen = StoredValue::new(shell.lines.with_untracked(|lines| last_number(lines)));
     let announcement = move || {
         let lines = shell.lines.get();
-        let lang = page.lang.get_untracked();
+        let lang = cx.lang.get_untracked();
         let before = seen.get_value();
         seen.set_value(last_number(&lines));
         let new = lines.iter().filter(|(number, line)| {

@@ -5,8 +5,9 @@ use leptos::html;
 use leptos::prelude::*;
 use web_sys::{HtmlElement, KeyboardEvent};
 
+use super::EditorContext;
 use super::type_text;
-use crate::page::{Page, page};
+use crate::context::context;
 use crate::text::t;
 use orrery_i18n::panels;
 use orrery_ui_model::intent::Intent;
@@ -24,35 +25,35 @@ type Rich = RwSignal<Option<CodeMirror>, LocalStorage>;
 /// The text field for the active file.
 #[component]
 pub fn Field(vi: Vi, history: FixHistory) -> impl IntoView {
-    let page = page();
+    let cx: EditorContext = context();
     let on_apply = Callback::new(move |()| vi.apply());
     let parent: NodeRef<html::Div> = NodeRef::new();
     let area: NodeRef<html::Textarea> = NodeRef::new();
     let rich = Rich::default();
     let has_rich = move || rich.with(Option::is_some);
-    let changed = Callback::new(move |text: String| type_text(page, text));
+    let changed = Callback::new(move |text: String| type_text(cx, text));
 
     // CodeMirror leaves the bandwidth and the CPU to the engine, unless the user starts to edit.
     let had_focus = RwSignal::new(false);
     let is_wanted = Memo::new(move |was_wanted: Option<&bool>| {
-        was_wanted == Some(&true) || had_focus.get() || has_cluster_caught_up(page)
+        was_wanted == Some(&true) || had_focus.get() || has_cluster_caught_up(cx)
     });
 
     Effect::new(move || {
         if let Some(parent) = parent.get().filter(|_| is_wanted.get()) {
-            let mount = mount_rich(page, parent.into(), area, rich, changed, on_apply);
+            let mount = mount_rich(cx, parent.into(), area, rich, changed, on_apply);
             request_animation_frame(move || leptos::task::spawn_local(mount));
         }
     });
-    sync_area(page, area, rich, had_focus);
-    sync_editor(page, rich);
+    sync_area(cx, area, rich, had_focus);
+    sync_editor(cx, rich);
     reveal_on_request(area, rich);
 
-    let on_paste = reveal_pasted_problem(page);
+    let on_paste = reveal_pasted_problem(cx);
     let placeholder = move || {
         let is_empty =
-            page.editor.files.active().is_some_and(|file| file.text.with(String::is_empty));
-        (is_empty && !vi.is_active()).then(|| panels::EDITOR_PLACEHOLDER[page.lang.get()])
+            cx.editor.files.active().is_some_and(|file| file.text.with(String::is_empty));
+        (is_empty && !vi.is_active()).then(|| panels::EDITOR_PLACEHOLDER[cx.lang.get()])
     };
     let on_key = move |event: KeyboardEvent| {
         if !event.ctrl_key() && !event.meta_key() {
@@ -63,9 +64,9 @@ pub fn Field(vi: Vi, history: FixHistory) -> impl IntoView {
         if event.key() == "Enter" {
             event.prevent_default();
             on_apply.run(());
-        } else if is_undo && untrack(|| history.can_undo(page)) {
+        } else if is_undo && untrack(|| history.can_undo(cx)) {
             event.prevent_default();
-            history.undo(page);
+            history.undo(cx);
         }
     };
     view! {
@@ -94,19 +95,19 @@ pub fn Field(vi: Vi, history: FixHistory) -> impl IntoView {
 }
 
 /// Returns a handler for a paste of several lines, after which the first problem comes into view.
-fn reveal_pasted_problem(page: Page) -> impl Fn(&web_sys::Event) {
+fn reveal_pasted_problem(cx: EditorContext) -> impl Fn(&web_sys::Event) {
     let has_pasted = StoredValue::new(false);
     Effect::new(move || {
-        page.store.review.track();
+        cx.store.review.track();
         if !has_pasted.get_value() {
             return;
         }
-        let Some(review) = untrack(|| super::current_review(page)) else { return };
+        let Some(review) = untrack(|| super::current_review(cx)) else { return };
         has_pasted.set_value(review.verdict == Verdict::Pending);
         let first = review.diagnostics.iter().find(|it| it.severity != Severity::Note);
         let line = first.map(|it| it.from.line);
         // The list of problems takes its room from the text first.
-        request_animation_frame(move || _ = page.editor.scroll_to.try_set(line));
+        request_animation_frame(move || _ = cx.editor.scroll_to.try_set(line));
     });
     move |event: &web_sys::Event| {
         has_pasted.set_value(crate::dom::pasted_text(event).contains('\n'))
@@ -114,14 +115,14 @@ fn reveal_pasted_problem(page: Page) -> impl Fn(&web_sys::Event) {
 }
 
 /// Returns whether the cluster is up, and has played the time that passed while it loaded.
-fn has_cluster_caught_up(page: Page) -> bool {
-    let (booting, speed) = page.store.clock.with(|clock| (clock.booting, clock.speed));
-    !booting && page.engine.with_host(|host| host.speed()) <= Some(speed)
+fn has_cluster_caught_up(cx: EditorContext) -> bool {
+    let (booting, speed) = cx.store.clock.with(|clock| (clock.booting, clock.speed));
+    !booting && cx.engine.with_host(|host| host.speed()) <= Some(speed)
 }
 
 /// Loads CodeMirror. On failure the text area stays.
 async fn mount_rich(
-    page: Page,
+    cx: EditorContext,
     parent: HtmlElement,
     area: NodeRef<html::Textarea>,
     rich: Rich,
@@ -130,9 +131,9 @@ async fn mount_rich(
 ) {
     let Ok(module) = crate::dom::import("./lazy/editor.js").await else { return };
     let Some(area) = area.try_get_untracked().flatten() else { return };
-    let (_, text) = page.editor.active_file().unwrap_or_default();
-    let lang = page.lang.get_untracked();
-    let suggest = move |text: &str, at| page.engine.with_host(|host| host.suggest(text, at));
+    let (_, text) = cx.editor.active_file().unwrap_or_default();
+    let lang = cx.lang.get_untracked();
+    let suggest = move |text: &str, at| cx.engine.with_host(|host| host.suggest(text, at));
     let editor = CodeMirror::create(&module, &parent, &text, lang, changed, on_apply, suggest);
     // The text area is about to be hidden, and the user may be typing in it.
     if let (Some(editor), Ok(true)) = (&editor, parent.matches(":focus-within")) {
@@ -142,11 +143,16 @@ async fn mount_rich(
 }
 
 /// Syncs the text to the text area.
-fn sync_area(page: Page, area: NodeRef<html::Textarea>, rich: Rich, had_focus: RwSignal<bool>) {
+fn sync_area(
+    cx: EditorContext,
+    area: NodeRef<html::Textarea>,
+    rich: Rich,
+    had_focus: RwSignal<bool>,
+) {
     Effect::new(move || {
         let Some(area) = area.get() else { return };
         // Updating a text area with thousands of lines takes milliseconds, even when it is hidden.
-        let file = page.editor.files.active().filter(|_| rich.with(Option::is_none));
+        let file = cx.editor.files.active().filter(|_| rich.with(Option::is_none));
         area.set_value(&file.map(|file| file.text.get()).unwrap_or_default());
         if !had_focus.get_untracked() {
             // A new text puts the caret at its end, so tabbing in would scroll down.
@@ -156,35 +162,35 @@ fn sync_area(page: Page, area: NodeRef<html::Textarea>, rich: Rich, had_focus: R
 }
 
 /// Syncs the language, text and diagnostics to CodeMirror, and requests a check of each new text.
-fn sync_editor(page: Page, rich: Rich) {
+fn sync_editor(cx: EditorContext, rich: Rich) {
     let update = move |change: &dyn Fn(&CodeMirror)| rich.with(|it| it.iter().for_each(change));
-    Effect::new(move || update(&|rich| rich.set_language(page.lang.get())));
+    Effect::new(move || update(&|rich| rich.set_language(cx.lang.get())));
     Effect::new(move || {
-        let Some(file) = page.editor.files.active() else { return };
+        let Some(file) = cx.editor.files.active() else { return };
         let text = file.text.get();
-        back_up_files(page);
+        back_up_files(cx);
         update(&|rich| rich.set_file_name(&file.name));
         update(&|rich| rich.set_doc(&text));
-        page.send(Intent::Check { file: file.name.clone(), text });
+        cx.send(Intent::Check { file: file.name.clone(), text });
     });
     Effect::new(move || {
-        let review = super::active_review(page);
+        let review = super::active_review(cx);
         let found = review.as_ref().map_or(&[][..], |it| &it.diagnostics);
-        update(&|rich| rich.set_diagnostics(found, page.lang.get()));
+        update(&|rich| rich.set_diagnostics(found, cx.lang.get()));
     });
-    let marked = crate::story::marked_line(page);
+    let marked = crate::story::marked_line(cx.to());
     Effect::new(move || update(&|rich| rich.mark_field(marked.get())));
     Effect::new(move || {
-        if let Some(line) = page.editor.scroll_to.get().filter(|_| rich.with(Option::is_some)) {
-            page.editor.scroll_to.set(None);
+        if let Some(line) = cx.editor.scroll_to.get().filter(|_| rich.with(Option::is_some)) {
+            cx.editor.scroll_to.set(None);
             update(&|rich| rich.scroll_to(line));
         }
     });
 }
 
 /// Stores all files outside wasm, for the crash page.
-fn back_up_files(page: Page) {
-    let files = page.editor.files.all();
+fn back_up_files(cx: EditorContext) {
+    let files = cx.editor.files.all();
     let files = files.iter().filter(|(_, text)| !text.trim().is_empty());
     let files: Vec<String> = files.map(|(name, text)| format!("# {name}\n{text}")).collect();
     crate::panic::remember("yaml", &files.join("\n---\n"));
@@ -192,7 +198,7 @@ fn back_up_files(page: Page) {
 
 /// Moves the cursor when `EditorState::reveal` is set.
 fn reveal_on_request(area: NodeRef<html::Textarea>, rich: Rich) {
-    let target = page().editor.reveal;
+    let target = context::<EditorContext>().editor.reveal;
     Effect::new(move || {
         let Some(at) = target.get() else {
             return;

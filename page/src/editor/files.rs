@@ -3,8 +3,9 @@
 use leptos::prelude::*;
 use smol_str::SmolStr;
 
+use super::EditorContext;
+use crate::context::context;
 use crate::icons::Icon;
-use crate::page::{Page, page};
 use crate::panel::application::application;
 use crate::text::t;
 use crate::widgets::menu::{Group, Item, MenuButton};
@@ -134,20 +135,20 @@ impl Files {
 /// The active file's drop-down, the Examples menu, and the way to the application's details.
 #[component]
 pub fn FileBar() -> impl IntoView {
-    let page = page();
-    let files = page.editor.files;
+    let cx: EditorContext = context();
+    let files = cx.editor.files;
     let others = move || Some(files.list.with(Vec::len).saturating_sub(1)).filter(|it| *it > 0);
-    let has_application = (!page.mode.is_embed()).then(|| application().exists);
-    let show_details = move |_| page.show_details();
+    let has_application = (!cx.mode.is_embed()).then(|| application().exists);
+    let show_details = move |_| cx.show_details();
     view! {
         <div class="file-bar">
-            <MenuButton id="file-menu" title=&panels::FILES groups=menu>
+            <MenuButton id="file-menu" title=&panels::FILES groups=|cx| menu(cx.to())>
                 <Icon name="file"/>
                 <span class="file-bar__name">{move || files.active().map(|it| it.name.to_string())}</span>
                 <span class="file-bar__others">{move || others().map(|count| format!("+{count}"))}</span>
                 <Icon name="chevron-down"/>
             </MenuButton>
-            <MenuButton id="library" title=&panels::EXAMPLES groups=examples>
+            <MenuButton id="library" title=&panels::EXAMPLES groups=|cx| examples(cx.to())>
                 {t(&panels::EXAMPLES)}
             </MenuButton>
             <Show when=move || has_application.is_some_and(|it| it.get())>
@@ -160,9 +161,9 @@ pub fn FileBar() -> impl IntoView {
 }
 
 /// Returns the open files, and what can be done with files.
-fn menu(page: Page) -> Vec<Group> {
-    let files = page.editor.files;
-    let lang = page.lang.get();
+fn menu(cx: EditorContext) -> Vec<Group> {
+    let files = cx.editor.files;
+    let lang = cx.lang.get();
     let switch = |OpenFile { id, name, .. }| Item {
         checked: files.active.get() == id,
         ..Item::new(&name, move || files.active.set(id))
@@ -172,11 +173,11 @@ fn menu(page: Page) -> Vec<Group> {
     };
     let mut actions = vec![Item::new(panels::NEW_FILE[lang], move || {
         files.open(UNTITLED.into(), String::new());
-        page.focus_editor(Caret { line: 1, col: 1 });
+        cx.focus_editor(Caret { line: 1, col: 1 });
     })];
     actions.extend(files.active().map(close));
     actions.extend(
-        page.workspace.get().filter(|_| !page.mode.is_embed()).into_iter().flat_map(open_items),
+        cx.workspace.get().filter(|_| !cx.mode.is_embed()).into_iter().flat_map(open_items),
     );
     vec![
         Group::new("", files.list.get().into_iter().map(switch).collect()),

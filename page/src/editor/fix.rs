@@ -3,9 +3,9 @@
 use leptos::prelude::*;
 use web_sys::KeyboardEvent;
 
+use super::EditorContext;
 use super::undo::FixHistory;
 use crate::dom;
-use crate::page::Page;
 use crate::panel::prose;
 use crate::widgets::{Button, Modal, diff};
 use orrery_i18n::{Lang, chrome, editor as texts};
@@ -22,28 +22,32 @@ pub enum Fixing {
 }
 
 /// The dialog, while `open` is set.
-pub fn dialog(page: Page, open: RwSignal<Option<Fixing>>, history: FixHistory) -> Option<AnyView> {
+pub fn dialog(
+    cx: EditorContext,
+    open: RwSignal<Option<Fixing>>,
+    history: FixHistory,
+) -> Option<AnyView> {
     let problem = match open.get()? {
         Fixing::All => None,
         Fixing::One(problem) => Some(problem),
     };
-    let lang = page.lang.get_untracked();
-    let (name, text) = page.editor.active_file()?;
+    let lang = cx.lang.get_untracked();
+    let (name, text) = cx.editor.active_file()?;
     let choice = problem.as_ref().and_then(|it| Some(it.fixes.first()?.choose(it.from)));
     let request = RwSignal::new(FixRequest { file: FileView { name, text }, choice });
-    page.store.fix_preview.set(None);
+    cx.store.fix_preview.set(None);
     Effect::new(move || {
         let intent = Intent::PreviewFix(Box::new(request.get()));
-        untrack(|| page.send(intent));
+        untrack(|| cx.send(intent));
     });
     // A worker's answer can be to an earlier state of the form.
     let ready = move || {
-        let preview = page.store.fix_preview.get();
+        let preview = cx.store.fix_preview.get();
         preview.filter(|it| it.text.is_some() && request.with(|request| it.request == *request))
     };
     let accept = move || {
         if let Some(fix) = untrack(ready) {
-            history.apply(page, fix);
+            history.apply(cx, fix);
             open.set(None);
         }
     };
@@ -65,7 +69,7 @@ pub fn dialog(page: Page, open: RwSignal<Option<Fixing>>, history: FixHistory) -
         <Modal title=title on_close=move |()| open.set(None)>
             <div class="fix" on:keydown=on_key>
                 {question}
-                {move || page.store.fix_preview.get().map(|it| preview(&it, lang))}
+                {move || cx.store.fix_preview.get().map(|it| preview(&it, lang))}
             </div>
             <div class="dialog__foot">
                 <Button on_click=move |_| open.set(None)>{chrome::CANCEL[lang]}</Button>

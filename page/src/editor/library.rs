@@ -2,8 +2,9 @@
 
 use leptos::prelude::*;
 
+use super::EditorContext;
 use crate::learn::open_lesson;
-use crate::page::{LayoutPanel, Page};
+use crate::page::LayoutPanel;
 use crate::widgets::menu::{Group, Item};
 use orrery_i18n::Lang;
 use orrery_view::course::Path;
@@ -11,21 +12,21 @@ use orrery_view::editor::{ExampleGroup, ExampleView};
 use orrery_view::library::SCRIPT;
 
 /// Returns the items of the Examples menu.
-pub fn examples(page: Page) -> Vec<Group> {
+pub fn examples(cx: EditorContext) -> Vec<Group> {
     let item = move |example: &ExampleView, lang: Lang| {
         let ExampleView { id, file, text, .. } = example.clone();
         if file.ends_with(SCRIPT) {
             // A lesson script replaces the cluster.
-            return Item::new(&example.title[lang], move || open_lesson(page, &id));
+            return Item::new(&example.title[lang], move || open_lesson(cx.to(), &id));
         }
         let open = move || {
-            page.editor.files.open(file.clone(), text.clone());
-            page.show_panel(LayoutPanel::Editor);
+            cx.editor.files.open(file.clone(), text.clone());
+            cx.show_panel(LayoutPanel::Editor);
         };
         Item { detail: example.file.to_string(), ..Item::new(&example.title[lang], open) }
     };
-    let lang = page.lang.get_untracked();
-    page.store.examples.with_untracked(|groups| {
+    let lang = cx.lang.get_untracked();
+    cx.store.examples.with_untracked(|groups| {
         let group = |group: &ExampleGroup| {
             let items = group.examples.iter().map(|example| item(example, lang)).collect();
             Group { title: group.title[lang].to_string(), items }

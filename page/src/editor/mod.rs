@@ -17,9 +17,9 @@ use smol_str::SmolStr;
 use super::console::apply_output::{ApplyReport, apply_output};
 use super::derived::memo;
 use super::layout::TerminalSize;
-use super::page::{Page, page};
 use super::stress::{ChangeBar, StepGuide};
 use super::text::t;
+use crate::context::{context, feature_context};
 use orrery_ui_model::intent::Intent;
 use orrery_view::editor::{Caret, FileView, is_on_machine};
 use orrery_view::library::script_of;
@@ -27,6 +27,14 @@ use orrery_view::review::{Review, fingerprint};
 
 pub use files::{Files, UNTITLED};
 pub use library::examples;
+
+feature_context! {
+    EditorContext {
+        editor: EditorState,
+        engine: crate::engine::Engine,
+        workspace: crate::workspace::WorkspaceState,
+    }
+}
 
 #[derive(Clone, Copy, Default)]
 pub struct EditorState {
@@ -50,64 +58,64 @@ impl EditorState {
 }
 
 /// Updates the active file with text typed in the editor.
-fn type_text(page: Page, text: String) {
-    if let Some(file) = untrack(|| page.editor.files.active())
+fn type_text(cx: EditorContext, text: String) {
+    if let Some(file) = untrack(|| cx.editor.files.active())
         && file.text.with_untracked(|old| *old != text)
     {
         file.text.set(text);
-        page.workspace.note_edit();
+        cx.workspace.note_edit();
     }
 }
 
 /// Returns the last review of the active file. A worker may not have seen its latest text yet.
-fn active_review(page: Page) -> Option<Arc<Review>> {
-    let file = page.editor.files.active()?;
-    page.store.review.get().filter(|it| it.file == file.name)
+fn active_review(cx: EditorContext) -> Option<Arc<Review>> {
+    let file = cx.editor.files.active()?;
+    cx.store.review.get().filter(|it| it.file == file.name)
 }
 
 /// Returns the review of the text that the editor has now.
-fn current_review(page: Page) -> Option<Arc<Review>> {
-    let current = page.editor.files.active()?.text.with(|text| fingerprint(text));
-    active_review(page).filter(|it| it.fingerprint == current)
+fn current_review(cx: EditorContext) -> Option<Arc<Review>> {
+    let current = cx.editor.files.active()?.text.with(|text| fingerprint(text));
+    active_review(cx).filter(|it| it.fingerprint == current)
 }
 
-fn is_awaited(page: Page) -> bool {
-    let Some(file) = page.editor.files.active() else { return false };
-    page.store.editing.with(|it| it.as_ref().is_some_and(|it| it.name == file.name))
+fn is_awaited(cx: EditorContext) -> bool {
+    let Some(file) = cx.editor.files.active() else { return false };
+    cx.store.editing.with(|it| it.as_ref().is_some_and(|it| it.name == file.name))
 }
 
 /// Returns whether the active file has a text that Apply would send to the API server.
-pub fn has_manifest(page: Page) -> bool {
-    let Some(file) = page.editor.files.active() else { return false };
-    !is_awaited(page)
+pub fn has_manifest(cx: EditorContext) -> bool {
+    let Some(file) = cx.editor.files.active() else { return false };
+    !is_awaited(cx)
         && !is_on_machine(&file.name)
         && file.text.with(|text| !text.trim().is_empty() && script_of(&file.name, text).is_none())
 }
 
 /// Applies or saves the active file, or opens it if it is a lesson.
-pub fn apply(page: Page) {
-    let Some((file, text)) = page.editor.active_file() else { return };
-    match (script_of(&file, &text), page.workspace.get_untracked()) {
+pub fn apply(cx: EditorContext) {
+    let Some((file, text)) = cx.editor.active_file() else { return };
+    match (script_of(&file, &text), cx.workspace.get_untracked()) {
         (Some(script), Some(workspace)) => workspace.open_lesson(script),
-        _ => page.run_command(Intent::Apply { file, text }),
+        _ => cx.run_command(Intent::Apply { file, text }),
     }
 }
 
 #[component]
 pub fn Editor() -> impl IntoView {
-    let page = page();
-    let vi = vi::Vi::new(page);
+    let cx: EditorContext = context();
+    let vi = vi::Vi::new(cx);
     let history = undo::FixHistory::default();
-    let output = apply_output(page);
+    let output = apply_output(cx.to());
     // The open terminal shows the same error.
     let error = memo(move || {
-        let is_alone = page.mode.is_embed()
-            || page.layout.is_phone.get()
-            || page.layout.terminal.get() == TerminalSize::Closed;
+        let is_alone = cx.mode.is_embed()
+            || cx.layout.is_phone.get()
+            || cx.layout.terminal.get() == TerminalSize::Closed;
         output.get().filter(|output| is_alone && output.refusal.is_some())
     });
     let offers_tutorial = memo(move || {
-        let file = page.editor.files.active().filter(|_| !page.mode.is_embed() && !vi.is_active());
+        let file = cx.editor.files.active().filter(|_| !cx.mode.is_embed() && !vi.is_active());
         file.is_some_and(|file| {
             file.text.with(|text| crate::tutorial::source_of(&file.name, text).is_some())
         })
@@ -122,7 +130,7 @@ pub fn Editor() -> impl IntoView {
                     type="button"
                     class="button button--primary editor__tutorial"
                     hidden=move || !offers_tutorial.get()
-                    on:click=move |_| crate::tutorial::open_active_file(page)
+                    on:click=move |_| crate::tutorial::open_active_file(cx.to())
                 >
                     {t(&orrery_i18n::manual::RUN_AS_TUTORIAL)}
                 </button>

@@ -2,10 +2,12 @@
 
 use leptos::prelude::*;
 
+use super::EditorContext;
 use crate::console::apply_output::apply_output;
+use crate::context::context;
 use crate::derived::memo;
 use crate::icons::Icon;
-use crate::page::{Dialog, Page, page};
+use crate::page::Dialog;
 use crate::panel::prose;
 use crate::stress::StressButton;
 use crate::text::t;
@@ -29,24 +31,23 @@ pub fn Problems(
     /// Whether the file is a tutorial, which has a primary button of its own.
     is_tutorial: Memo<bool>,
 ) -> impl IntoView {
-    let page = page();
+    let cx: EditorContext = context();
     let fixing = RwSignal::new(None);
-    let found =
-        memo(move || active_review(page).map_or_else(Vec::new, |it| it.diagnostics.clone()));
+    let found = memo(move || active_review(cx).map_or_else(Vec::new, |it| it.diagnostics.clone()));
     let list = move || {
-        let row = |(index, diagnostic)| problem(page, index, diagnostic, fixing);
+        let row = |(index, diagnostic)| problem(cx, index, diagnostic, fixing);
         found.get().into_iter().enumerate().map(row).collect_view()
     };
-    let output = apply_output(page);
+    let output = apply_output(cx.to());
     let has_failed = memo(move || output.get().is_some_and(|it| it.refusal.is_some()));
-    let is_valid = memo(move || is_valid(page) && !has_failed.get());
-    let summary = memo(move || summary(page, is_valid.get(), has_failed.get()));
+    let is_valid = memo(move || is_valid(cx) && !has_failed.get());
+    let summary = memo(move || summary(cx, is_valid.get(), has_failed.get()));
     let is_clean = move || found.with(Vec::is_empty);
     let is_listed = move || !is_clean();
-    let can_fix = move || active_review(page).is_some_and(|it| it.has_certain_fixes());
-    let cannot_undo = move || !history.can_undo(page);
+    let can_fix = move || active_review(cx).is_some_and(|it| it.has_certain_fixes());
+    let cannot_undo = move || !history.can_undo(cx);
     let is_next = memo(move || {
-        vi.is_active() || !can_fix() && !is_tutorial.get() && !is_applied(page) && !is_led(page)
+        vi.is_active() || !can_fix() && !is_tutorial.get() && !is_applied(cx) && !is_led(cx)
     });
     view! {
         <div class="problems" id="problems" tabindex="-1" class:problems--listed=is_listed>
@@ -56,7 +57,7 @@ pub fn Problems(
             <div class="problems__head">
                 <Show when=move || is_valid.get()><Icon name="check"/></Show>
                 <p class:problems__none=is_clean>{summary}</p>
-                <Button attr:hidden=cannot_undo on_click=move |_| history.undo(page)>
+                <Button attr:hidden=cannot_undo on_click=move |_| history.undo(cx)>
                     {t(&workspace::UNDO)}
                 </Button>
                 <button
@@ -70,30 +71,29 @@ pub fn Problems(
                 >
                     {t(&texts::FIX_ALL)}
                 </button>
-                {file_buttons(page, vi, is_next)}
+                {file_buttons(cx, vi, is_next)}
             </div>
         </div>
-        {move || fix::dialog(page, fixing, history)}
+        {move || fix::dialog(cx, fixing, history)}
     }
 }
 
 /// Renders Apply, or what stands for it in this kind of file.
-fn file_buttons(page: Page, vi: Vi, is_primary: Memo<bool>) -> impl IntoView {
+fn file_buttons(cx: EditorContext, vi: Vi, is_primary: Memo<bool>) -> impl IntoView {
     let is_lesson = move || {
-        let file = page.editor.files.active();
+        let file = cx.editor.files.active();
         file.is_some_and(|file| file.text.with(|it| script_of(&file.name, it).is_some()))
     };
-    let download = move || {
-        _ = page.editor.active_file().map(|(name, text)| crate::dom::save_text(&name, &text))
+    let download =
+        move || _ = cx.editor.active_file().map(|(name, text)| crate::dom::save_text(&name, &text));
+    let check = move |_| cx.dialog.set(Some(Dialog::CheckLesson));
+    let verb = move || match cx.editor.files.active().is_some_and(|file| is_on_machine(&file.name))
+    {
+        _ if vi.is_active() => chrome::VI_SAVE[cx.lang.get()],
+        true => dashboards::SAVE_ON_MACHINE[cx.lang.get()],
+        false if is_lesson() => course::TRY_LESSON[cx.lang.get()],
+        false => panels::APPLY[cx.lang.get()],
     };
-    let check = move |_| page.dialog.set(Some(Dialog::CheckLesson));
-    let verb =
-        move || match page.editor.files.active().is_some_and(|file| is_on_machine(&file.name)) {
-            _ if vi.is_active() => chrome::VI_SAVE[page.lang.get()],
-            true => dashboards::SAVE_ON_MACHINE[page.lang.get()],
-            false if is_lesson() => course::TRY_LESSON[page.lang.get()],
-            false => panels::APPLY[page.lang.get()],
-        };
     view! {
         <Show when=is_lesson>
             <Button on_click=move |_| download()>{t(&chrome::DOWNLOAD)}</Button>
@@ -101,7 +101,7 @@ fn file_buttons(page: Page, vi: Vi, is_primary: Memo<bool>) -> impl IntoView {
                 {t(&orrery_i18n::teaching::CHECK)}
             </Button>
         </Show>
-        <Show when=move || page.mode.is_embed() && has_manifest(page)><StressButton/></Show>
+        <Show when=move || cx.mode.is_embed() && has_manifest(cx)><StressButton/></Show>
         <button
             type="button"
             id="apply"
@@ -109,7 +109,7 @@ fn file_buttons(page: Page, vi: Vi, is_primary: Memo<bool>) -> impl IntoView {
             class:button--primary=is_primary
             data-tip=verb
             data-key="Ctrl ↵"
-            disabled=move || is_empty(page) && !vi.is_active()
+            disabled=move || is_empty(cx) && !vi.is_active()
             on:click=move |_| vi.apply()
         >
             {verb}
@@ -117,40 +117,39 @@ fn file_buttons(page: Page, vi: Vi, is_primary: Memo<bool>) -> impl IntoView {
     }
 }
 
-fn is_empty(page: Page) -> bool {
-    page.editor.files.active().is_none_or(|file| file.text.with(|text| text.trim().is_empty()))
+fn is_empty(cx: EditorContext) -> bool {
+    cx.editor.files.active().is_none_or(|file| file.text.with(|text| text.trim().is_empty()))
 }
 
-fn is_valid(page: Page) -> bool {
-    current_review(page).is_some_and(|review| {
+fn is_valid(cx: EditorContext) -> bool {
+    current_review(cx).is_some_and(|review| {
         review.verdict == Verdict::Accepted
             && review.diagnostics.iter().all(|it| it.severity == Severity::Note)
     })
 }
 
 /// Returns whether the editor shows this file, with this text.
-fn shows(page: Page, file: &FileView) -> bool {
-    let active = page.editor.files.active().filter(|it| it.name == file.name);
+fn shows(cx: EditorContext, file: &FileView) -> bool {
+    let active = cx.editor.files.active().filter(|it| it.name == file.name);
     active.is_some_and(|it| it.text.with(|text| text.trim_end() == file.text.trim_end()))
 }
 
-fn is_applied(page: Page) -> bool {
-    page.store.applied.with(|all| all.iter().any(|file| shows(page, file)))
+fn is_applied(cx: EditorContext) -> bool {
+    cx.store.applied.with(|all| all.iter().any(|file| shows(cx, file)))
 }
 
 /// Returns whether a trace or a lesson has the button that leads on.
-fn is_led(page: Page) -> bool {
-    page.mode.has_story()
-        || page.store.lesson.get().is_some_and(|it| it.step.phase != Phase::Working)
+fn is_led(cx: EditorContext) -> bool {
+    cx.mode.has_story() || cx.store.lesson.get().is_some_and(|it| it.step.phase != Phase::Working)
 }
 
 /// Returns the verdict on the text that the editor has now.
-fn summary(page: Page, is_valid: bool, has_failed: bool) -> String {
-    let lang = page.lang.get();
-    let is_example = || page.editor.first_file.with_value(|it| it.iter().any(|it| shows(page, it)));
-    match current_review(page) {
-        _ if is_empty(page) => panels::EDITOR_EMPTY[lang].to_owned(),
-        _ if is_valid && is_applied(page) => texts::APPLIED[lang].to_owned(),
+fn summary(cx: EditorContext, is_valid: bool, has_failed: bool) -> String {
+    let lang = cx.lang.get();
+    let is_example = || cx.editor.first_file.with_value(|it| it.iter().any(|it| shows(cx, it)));
+    match current_review(cx) {
+        _ if is_empty(cx) => panels::EDITOR_EMPTY[lang].to_owned(),
+        _ if is_valid && is_applied(cx) => texts::APPLIED[lang].to_owned(),
         _ if is_valid && is_example() => texts::VALID_EXAMPLE[lang].to_owned(),
         Some(review) => texts::summary(&review, has_failed, lang),
         None => panels::NOT_CHECKED_YET[lang].to_owned(),
@@ -158,12 +157,12 @@ fn summary(page: Page, is_valid: bool, has_failed: bool) -> String {
 }
 
 fn problem(
-    page: Page,
+    cx: EditorContext,
     index: usize,
     diagnostic: Diagnostic,
     fixing: RwSignal<Option<Fixing>>,
 ) -> AnyView {
-    let lang = page.lang.get();
+    let lang = cx.lang.get();
     let (icon, label) = match diagnostic.severity {
         Severity::Error => ("error", panels::SEVERITY_ERROR[lang]),
         Severity::Warning => ("warning", panels::SEVERITY_WARNING[lang]),
@@ -179,7 +178,7 @@ fn problem(
     let fix = move |_| fixing.set(Some(Fixing::One(Box::new(diagnostic.clone()))));
     view! {
         <div class="problems__row">
-            <div class=class on:click=move |_| page.editor.reveal.set(Some(at))>
+            <div class=class on:click=move |_| cx.editor.reveal.set(Some(at))>
                 <Icon name=icon/>
                 <span class="unseen">{label}</span>
                 <span class="problems__text">

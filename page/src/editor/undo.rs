@@ -2,8 +2,8 @@
 
 use leptos::prelude::*;
 
+use super::EditorContext;
 use super::type_text;
-use crate::page::Page;
 use orrery_view::editor::Caret;
 use orrery_view::review::FixPreview;
 use std::sync::Arc;
@@ -17,14 +17,14 @@ pub struct FixHistory(RwSignal<Vec<Arc<FixPreview>>>);
 
 impl FixHistory {
     /// Applies a fix, unless the file has changed since the fix was computed.
-    pub fn apply(self, page: Page, fix: Arc<FixPreview>) {
+    pub fn apply(self, cx: EditorContext, fix: Arc<FixPreview>) {
         let old = &fix.request.file;
-        let is_current = page
+        let is_current = cx
             .editor
             .active_file()
             .is_some_and(|(name, text)| name == old.name && text == old.text);
         let Some(text) = fix.text.clone().filter(|_| is_current) else { return };
-        replace_text(page, text, fix.line);
+        replace_text(cx, text, fix.line);
         self.0.update(|all| {
             if all.len() == FIXES_MAX {
                 all.remove(0);
@@ -34,35 +34,35 @@ impl FixHistory {
     }
 
     /// Returns the fix that gave the active file its present text, so that undoing loses no typing.
-    fn last(self, page: Page) -> Option<usize> {
-        let file = page.editor.files.active()?;
+    fn last(self, cx: EditorContext) -> Option<usize> {
+        let file = cx.editor.files.active()?;
         let is_last = |fix: &Arc<FixPreview>| {
             fix.request.file.name == file.name && file.text.with(|it| fix.text.as_ref() == Some(it))
         };
         self.0.with(|all| all.iter().rposition(is_last))
     }
 
-    pub fn can_undo(self, page: Page) -> bool {
-        self.last(page).is_some()
+    pub fn can_undo(self, cx: EditorContext) -> bool {
+        self.last(cx).is_some()
     }
 
-    pub fn undo(self, page: Page) {
-        let last = untrack(|| self.last(page));
+    pub fn undo(self, cx: EditorContext) {
+        let last = untrack(|| self.last(cx));
         if let Some(fix) = last.and_then(|at| self.0.try_update(|all| all.remove(at))) {
-            replace_text(page, fix.request.file.text.clone(), fix.line);
+            replace_text(cx, fix.request.file.text.clone(), fix.line);
         }
     }
 }
 
-fn replace_text(page: Page, text: String, line: u32) {
-    type_text(page, text);
+fn replace_text(cx: EditorContext, text: String, line: u32) {
+    type_text(cx, text);
     // The button disappears. The text can take the focus only once a dialog has gone too.
     request_animation_frame(move || {
         // On a touch screen, the keyboard would cover the problems that remain.
         if crate::dom::media("(pointer: coarse)") {
             crate::dom::focus("problems");
         } else {
-            page.editor.reveal.set(Some(Caret { line, col: 1 }));
+            cx.editor.reveal.set(Some(Caret { line, col: 1 }));
         }
     });
 }

@@ -4,8 +4,9 @@
 use leptos::prelude::*;
 use web_sys::KeyboardEvent;
 
+use super::EditorContext;
+use crate::context::context;
 use crate::dom;
-use crate::page::{Page, page};
 use crate::text::{Message, t};
 use crate::widgets::Button;
 use orrery_i18n::chrome;
@@ -20,7 +21,7 @@ const COMMAND_LINE: &str = "vi-command";
 /// The edit that a program waits for.
 #[derive(Clone, Copy)]
 pub struct Vi {
-    page: Page,
+    cx: EditorContext,
     state: RwSignal<ViState>,
     /// Why the last command failed.
     error: RwSignal<Option<Message>>,
@@ -31,21 +32,21 @@ pub struct Vi {
 
 impl Vi {
     /// Starts following the terminal: the editor takes the focus for each edit and gives it back.
-    pub fn new(page: Page) -> Self {
+    pub fn new(cx: EditorContext) -> Self {
         let vi = Self {
-            page,
+            cx,
             state: RwSignal::new(ViState::Normal),
             error: RwSignal::new(None),
             opened: StoredValue::new(None),
         };
         Effect::new(move |was_editing: Option<bool>| {
-            let editing = page.store.editing.get();
+            let editing = cx.store.editing.get();
             let is_editing = editing.is_some();
             match editing {
                 Some(file) => vi.start(file),
                 None if was_editing == Some(true) => {
-                    page.layout.wants_editor.set(false);
-                    page.layout.focus_terminal();
+                    cx.layout.wants_editor.set(false);
+                    cx.layout.focus_terminal();
                 }
                 None => {}
             }
@@ -55,7 +56,7 @@ impl Vi {
     }
 
     fn start(self, file: FileView) {
-        let files = self.page.editor.files;
+        let files = self.cx.editor.files;
         let draft = files.all().into_iter().find(|(name, _)| *name == file.name);
         let resumed = self.opened.get_value().filter(|(before, _)| *before == file);
         let had_tab = resumed.as_ref().map_or(draft.is_some(), |(_, had_tab)| *had_tab);
@@ -64,13 +65,13 @@ impl Vi {
         self.opened.set_value(Some((file, had_tab)));
         self.state.set(ViState::Normal);
         self.error.set(None);
-        self.page.focus_editor(Caret { line: 1, col: 1 });
+        self.cx.focus_editor(Caret { line: 1, col: 1 });
     }
 
     /// Returns the draft of `file` if a session that was saved during this edit just opened.
     fn restored(self, file: &FileView) -> Option<String> {
-        let is_fresh = self.page.workspace.change_count.get_untracked() == 0;
-        self.page.workspace.opened.with_untracked(|opened| {
+        let is_fresh = self.cx.workspace.change_count.get_untracked() == 0;
+        self.cx.workspace.opened.with_untracked(|opened| {
             let drafts = &opened.as_ref().filter(|_| is_fresh)?.files;
             Some(drafts.iter().find(|draft| draft.name == file.name)?.text.clone())
         })
@@ -78,7 +79,7 @@ impl Vi {
 
     /// Returns whether the active file is the one that a program waits for.
     pub fn is_active(self) -> bool {
-        super::is_awaited(self.page)
+        super::is_awaited(self.cx)
     }
 
     /// Saves the file and ends the edit if a program waits for it. Otherwise applies or saves it,
@@ -87,14 +88,14 @@ impl Vi {
         if untrack(|| self.is_active()) {
             self.run(ViCommand::WriteAndQuit);
         } else {
-            super::apply(self.page);
+            super::apply(self.cx);
         }
     }
 
     fn run(self, command: ViCommand) {
-        let page = self.page;
+        let cx = self.cx;
         let (Some((file, text)), Some((original, had_tab))) =
-            (page.editor.active_file(), self.opened.get_value())
+            (cx.editor.active_file(), self.opened.get_value())
         else {
             return;
         };
@@ -105,11 +106,11 @@ impl Vi {
         let saves = command == ViCommand::WriteAndQuit;
         // Every command writes the open files, so the tab must not keep discarded changes.
         if !had_tab {
-            untrack(|| page.editor.files.named(&file)).inspect(|it| page.editor.files.close(it.id));
+            untrack(|| cx.editor.files.named(&file)).inspect(|it| cx.editor.files.close(it.id));
         } else if !saves {
-            page.editor.files.put(original.name, original.text);
+            cx.editor.files.put(original.name, original.text);
         }
-        page.run_command(if saves {
+        cx.run_command(if saves {
             Intent::Apply { file, text }
         } else {
             Intent::Run(":q!".into())
@@ -135,7 +136,7 @@ impl Vi {
         let is_active = untrack(|| self.is_active());
         let is_shortcut = event.ctrl_key() || event.meta_key();
         let on_machine =
-            || self.page.editor.active_file().is_some_and(|(name, _)| is_on_machine(&name));
+            || self.cx.editor.active_file().is_some_and(|(name, _)| is_on_machine(&name));
         if is_shortcut && key == "s" && (is_active || on_machine()) {
             self.apply();
         } else if is_active && !is_shortcut {
@@ -165,7 +166,7 @@ impl Vi {
 /// The line below the file of an edit: the keys that end it, and vi's command line.
 #[component]
 pub fn ViBar(vi: Vi) -> impl IntoView {
-    let page = page();
+    let cx: EditorContext = context();
     let on_key = move |event: KeyboardEvent| {
         let input: web_sys::HtmlInputElement = event_target(&event);
         let line = input.value();
@@ -196,7 +197,7 @@ pub fn ViBar(vi: Vi) -> impl IntoView {
                 />
             </label>
             <p class="vi__hint" class:vi__hint--error=move || vi.error.with(Option::is_some) role="status">
-                {move || vi.error.get().unwrap_or(&chrome::VI_HINT)[page.lang.get()]}
+                {move || vi.error.get().unwrap_or(&chrome::VI_HINT)[cx.lang.get()]}
             </p>
             <Button on_click=move |_| vi.run(ViCommand::Discard)>{t(&chrome::VI_DISCARD)}</Button>
         </div>

@@ -14,9 +14,9 @@ use wasm_bindgen::prelude::Closure;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{Event, MessageChannel, MessagePort};
 
+use super::EmbedContext;
 use crate::derived::distinct;
 use crate::dom::{get, object};
-use crate::page::Page;
 use crate::tutorial::Tutorial;
 use crate::workspace::{Driver, Workspace};
 use orrery_ui_model::console::Line;
@@ -38,7 +38,7 @@ const POLL_INTERVAL: Duration = Duration::from_millis(30);
 
 /// Sends the host page a `ready` message with the port for all further messages.
 pub fn start(workspace: Workspace, tutorial: Option<Tutorial>) {
-    let page = workspace.page;
+    let cx: EmbedContext = workspace.cx.to();
     let (Ok(channel), Ok(Some(parent))) = (MessageChannel::new(), window().parent()) else {
         return;
     };
@@ -51,13 +51,13 @@ pub fn start(workspace: Workspace, tutorial: Option<Tutorial>) {
     port.set_onmessage(Some(listener.into_js_value().unchecked_ref()));
     let key_port = port.clone();
     super::page_keys::listen(move |key| emit(&key_port, "key", key.into()));
-    pass_replies(page, port.clone());
+    pass_replies(cx.to(), port.clone());
     if let Some(tutorial) = tutorial {
         tutorial.connect(port);
     } else {
-        emit_ticks(page, port.clone());
-        emit_progress(page, port.clone());
-        emit_pod_changes(page, port);
+        emit_ticks(cx.to(), port.clone());
+        emit_progress(cx.to(), port.clone());
+        emit_pod_changes(cx.to(), port);
     }
     let hello = object(&[("orrery", 1.into()), ("type", "ready".into())]);
     // Any origin may embed the page, and this message holds nothing secret.
@@ -86,11 +86,11 @@ fn on_message(workspace: Workspace, tutorial: Option<Tutorial>, port: &MessagePo
     }
     let result = match (kind.as_str(), tutorial) {
         ("exec", _) => match text(&value) {
-            Ok(line) => return exec(workspace.page, port.clone(), id, line),
+            Ok(line) => return exec(workspace.cx.to(), port.clone(), id, line),
             Err(error) => Err(error),
         },
         ("run" | "advance" | "list" | "watch" | "unwatch", _) => match request(id, &kind, &value) {
-            Some(request) => return ask_engine(workspace.page, request),
+            Some(request) => return ask_engine(workspace.cx.to(), request),
             None => Err("the arguments are not JSON".to_owned()),
         },
         ("getState" | "getShareUrl", _) if workspace.recorded_step().is_some() => {
@@ -108,19 +108,19 @@ fn request(id: f64, kind: &str, value: &JsValue) -> Option<Request> {
     Some(Request { id: id as u32, method: Method::named(kind)?, value })
 }
 
-fn ask_engine(page: Page, request: Request) {
-    page.engine.open_requests.update_value(|count| *count += 1);
-    page.send(Intent::JsApi(request));
+fn ask_engine(cx: EmbedContext, request: Request) {
+    cx.engine.open_requests.update_value(|count| *count += 1);
+    cx.send(Intent::JsApi(request));
 }
 
 /// Sends the host page what the engine replies.
-fn pass_replies(page: Page, port: MessagePort) {
-    let replies = page.store.js_api_replies;
+fn pass_replies(cx: EmbedContext, port: MessagePort) {
+    let replies = cx.store.js_api_replies;
     Effect::new(move || {
         replies.track();
         for reply in replies.try_update_untracked(std::mem::take).unwrap_or_default() {
             if matches!(reply, Reply::Response(_)) {
-                page.engine.open_requests.update_value(|count| *count -= 1);
+                cx.engine.open_requests.update_value(|count| *count -= 1);
             }
             let message = JSON::parse(reply.json()).expect("the engine writes JSON");
             // A failure means the receiver is gone, so it is ignored.
@@ -131,10 +131,10 @@ fn pass_replies(page: Page, port: MessagePort) {
 
 /// Responds to a request once the engine has replaced a recording, which has no session to save.
 fn respond_live(workspace: Workspace, port: MessagePort, id: f64, kind: String) {
-    let page = workspace.page;
-    page.engine.open_requests.update_value(|count| *count += 1);
-    page.after_engine(Box::new(move || {
-        page.engine.open_requests.update_value(|count| *count -= 1);
+    let cx: EmbedContext = workspace.cx.to();
+    cx.engine.open_requests.update_value(|count| *count += 1);
+    cx.after_engine(Box::new(move || {
+        cx.engine.open_requests.update_value(|count| *count -= 1);
         respond(&port, id, handle_request(workspace, &kind, &JsValue::UNDEFINED));
     }));
 }
@@ -148,44 +148,44 @@ fn respond(port: &MessagePort, id: f64, result: Result<JsValue, String>) {
 
 /// Executes a request and returns its result.
 fn handle_request(workspace: Workspace, kind: &str, value: &JsValue) -> Result<JsValue, String> {
-    let page = workspace.page;
+    let cx: EmbedContext = workspace.cx.to();
     match kind {
         "apply" => {
             let text = text(value)?;
-            page.editor.files.put(FILE.into(), text.clone());
-            page.send(Intent::Apply { file: FILE.into(), text });
+            cx.editor.files.put(FILE.into(), text.clone());
+            cx.send(Intent::Apply { file: FILE.into(), text });
         }
         "seek" => {
             let seconds = number(value)?;
             let time = Duration::try_from_secs_f64(seconds).map_err(|error| error.to_string())?;
-            page.send(Intent::Seek(SeekTo::Time(time)));
+            cx.send(Intent::Seek(SeekTo::Time(time)));
         }
         "step" => {
             let count = number(value)?;
             if count.abs() > STEPS_MAX {
                 return Err(format!("at most {STEPS_MAX} steps at once"));
             }
-            let step_size = page.store.clock.with_untracked(|clock| clock.grain);
+            let step_size = cx.store.clock.with_untracked(|clock| clock.grain);
             for _ in 0..count.abs() as u32 {
-                page.send(Intent::Step { grain: step_size, back: count < 0.0 });
+                cx.send(Intent::Step { grain: step_size, back: count < 0.0 });
             }
         }
         "play" => {
             if !value.is_undefined() {
                 let thousandths = (number(value)? * 1000.0).clamp(1.0, 1e6) as u32;
-                page.send(Intent::SetSpeed(Speed::STOPS[Speed { thousandths }.stop()]));
+                cx.send(Intent::SetSpeed(Speed::STOPS[Speed { thousandths }.stop()]));
             }
             // A host that waits for an election counts on the speed that it chose.
-            page.raft.is_real_time.set(true);
-            page.send(Intent::Play);
+            cx.raft.is_real_time.set(true);
+            cx.send(Intent::Play);
         }
-        "pause" => page.send(Intent::Pause),
+        "pause" => cx.send(Intent::Pause),
         "show" => {
             let name = text(value)?;
             let pane = Pane::named(&name);
-            super::panes::show(page, pane.ok_or_else(|| format!("unknown view {name:?}"))?);
+            super::panes::show(cx.to(), pane.ok_or_else(|| format!("unknown view {name:?}"))?);
         }
-        "theme" => page.dark.set(text(value)? == "dark"),
+        "theme" => cx.dark.set(text(value)? == "dark"),
         "getState" => return Ok(workspace.document().hash.into()),
         "getShareUrl" => return Ok(crate::share::link(workspace).into()),
         _ => return Err(format!("unknown request {kind:?}")),
@@ -203,23 +203,23 @@ pub fn number(value: &JsValue) -> Result<f64, String> {
 }
 
 /// Runs a command in the terminal and responds with its output once it has finished.
-fn exec(page: Page, port: MessagePort, id: f64, line: String) {
+fn exec(cx: EmbedContext, port: MessagePort, id: f64, line: String) {
     let key = id.to_bits();
-    page.engine.open_requests.update_value(|count| *count += 1);
-    page.send(Intent::Exec(key, line));
+    cx.engine.open_requests.update_value(|count| *count += 1);
+    cx.send(Intent::Exec(key, line));
     leptos::task::spawn_local(async move {
         let output = loop {
             gloo_timers::future::sleep(POLL_INTERVAL).await;
-            let executed = page.store.shells.executed;
+            let executed = cx.store.shells.executed;
             let found =
                 executed.try_update_value(|all| all.extract_if(.., |it| it.0 == key).next());
             if let Some((_, output)) = found.flatten() {
                 break output;
             }
         };
-        page.engine.open_requests.update_value(|count| *count -= 1);
+        cx.engine.open_requests.update_value(|count| *count -= 1);
         let printed = output.map(|lines| {
-            let shown = lines.iter().filter(|it| it.kind.is_shown_in(page.lang.get_untracked()));
+            let shown = lines.iter().filter(|it| it.kind.is_shown_in(cx.lang.get_untracked()));
             shown.map(Line::text).collect::<Vec<_>>().join("\n").into()
         });
         respond(&port, id, printed);
@@ -227,8 +227,8 @@ fn exec(page: Page, port: MessagePort, id: f64, line: String) {
 }
 
 /// Emits a `tick` event whenever the clock changes, a few times per second.
-fn emit_ticks(page: Page, port: MessagePort) {
-    let clock = page.store.clock;
+fn emit_ticks(cx: EmbedContext, port: MessagePort) {
+    let clock = cx.store.clock;
     let now = distinct(move || clock.with(|clock| (clock.time, clock.position, clock.playing)));
     Effect::new(move || {
         let (time, position, playing) = now.get();
@@ -242,9 +242,9 @@ fn emit_ticks(page: Page, port: MessagePort) {
 }
 
 /// Emits a `lesson` event when the player's step or the lesson's outcome changes.
-fn emit_progress(page: Page, port: MessagePort) {
+fn emit_progress(cx: EmbedContext, port: MessagePort) {
     let progress = distinct(move || {
-        let view = page.store.interactive.get().filter(|view| view.total > 0)?;
+        let view = cx.store.interactive.get().filter(|view| view.total > 0)?;
         Some((view.id.clone(), view.current + 1, view.total, view.outcome))
     });
     Effect::new(move || {
@@ -265,12 +265,12 @@ type PodSummary = (SmolStr, SmolStr, Option<SmolStr>, SmolStr);
 
 /// Emits a `pod` event when a pod is added, moves or changes status. A deleted pod has an empty
 /// status.
-fn emit_pod_changes(page: Page, port: MessagePort) {
+fn emit_pod_changes(cx: EmbedContext, port: MessagePort) {
     Effect::new(move |before: Option<BTreeMap<PodId, PodSummary>>| {
-        page.store.revision.track();
+        cx.store.revision.track();
         let mut before = before.unwrap_or_default();
         let mut now = BTreeMap::new();
-        page.store.picture.with_value(|picture| {
+        cx.store.picture.with_value(|picture| {
             for (id, pod) in &picture.pods {
                 let namespace = pod.namespace.clone();
                 let name = pod.name.clone();

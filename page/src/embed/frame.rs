@@ -4,6 +4,7 @@
 
 use leptos::prelude::*;
 
+use super::EmbedContext;
 use super::panes::{self, Panes};
 use super::tools::tools;
 use crate::centre::CentrePanel;
@@ -15,7 +16,6 @@ use crate::icons::IconSprite;
 use crate::inspector::Inspector;
 use crate::layout::{self, DetailsSheet, TerminalRow};
 use crate::live::LiveRegion;
-use crate::page::Page;
 use crate::panel::application;
 use crate::player::Player;
 use crate::text::t;
@@ -29,14 +29,14 @@ use orrery_view::embed::Pane;
 
 /// Renders the `listed` panes, below a `header` that has the page's heading.
 pub fn frame(workspace: Workspace, listed: Vec<Pane>, header: Option<AnyView>) -> AnyView {
-    let page = workspace.page;
-    let store = page.store;
-    layout::start(page);
+    let cx = workspace.cx;
+    let store = cx.store;
+    layout::start(cx.to());
     super::release_focus_on_escape();
-    show_first(page, &listed);
+    show_first(cx.to(), &listed);
     let is_time_above = listed.first() == Some(&Pane::Time);
     let lists_time = listed.contains(&Pane::Time);
-    let panes = Panes::new(page, listed);
+    let panes = Panes::new(cx.to(), listed);
     let has_view = memo(move || panes.places.with(|it| it.has_view()));
     let has_row = memo(move || has_view.get() && panes.has_terminal.get());
     let has_trace = memo(move || store.mode.has_story());
@@ -46,9 +46,9 @@ pub fn frame(workspace: Workspace, listed: Vec<Pane>, header: Option<AnyView>) -
         header.is_none().then(|| view! { <h1 class="unseen">{t(&chrome::APP_NAME)}</h1> });
     let parts = vec![
         heading.into_any(),
-        panes::tabs(page, panes),
+        panes::tabs(cx.to(), panes),
         part(has_player, || view! { <div class="page__left"><Player/></div> }.into_any()),
-        texts(page, panes),
+        texts(cx.to(), panes),
         part(has_view, || view! { <div class="page__centre"><CentrePanel/></div> }.into_any()),
         part(memo(move || !has_view.get() && panes.has_terminal.get()), || {
             view! { <div class="embed__console" data-theme="dark"><Console/></div> }.into_any()
@@ -71,7 +71,7 @@ pub fn frame(workspace: Workspace, listed: Vec<Pane>, header: Option<AnyView>) -
             data-front=front
             data-figure=super::is_figure().then_some("")
             data-left=move || panes.places.with(|it| it.left.map(Pane::slug))
-            data-terminal=move || has_row.get().then(|| page.layout.terminal.get().slug())
+            data-terminal=move || has_row.get().then(|| cx.layout.terminal.get().slug())
             data-time-above=is_time_above.then_some("")
             data-booting=move || is_booting.get().then_some("")
             data-walkthrough=move || has_trace.get().then_some("")
@@ -88,13 +88,13 @@ pub fn frame(workspace: Workspace, listed: Vec<Pane>, header: Option<AnyView>) -
 }
 
 /// Starts with the first pane. Activity is open if it is listed without the terminal.
-fn show_first(page: Page, listed: &[Pane]) {
+fn show_first(cx: EmbedContext, listed: &[Pane]) {
     if listed.contains(&Pane::Activity) && !listed.contains(&Pane::Terminal) {
-        page.layout.shows_activity.set(true);
-        page.layout.open_terminal();
+        cx.layout.shows_activity.set(true);
+        cx.layout.open_terminal();
     }
     if let Some(first) = listed.iter().find(|pane| **pane != Pane::Time) {
-        panes::show(page, *first);
+        panes::show(cx, *first);
     }
 }
 
@@ -104,14 +104,14 @@ fn part(is_present: Memo<bool>, render: fn() -> AnyView) -> AnyView {
 }
 
 /// Renders the editor, Details and the line of problems.
-fn texts(page: Page, panes: Panes) -> AnyView {
+fn texts(cx: EmbedContext, panes: Panes) -> AnyView {
     let places = panes.places;
     // The editor is a download of its own, so an embed without it does not render it.
     let has_editor = memo(move || {
-        places.with(|it| it.has(Pane::Yaml)) || page.store.interactive.with(Option::is_some)
+        places.with(|it| it.has(Pane::Yaml)) || cx.store.interactive.with(Option::is_some)
     });
     let is_pinned = memo(move || places.with(|it| it.pins_details()));
-    let shows_details = layout::follow_selection(page);
+    let shows_details = layout::follow_selection(cx.to());
     let problems = application::problem_line(is_pinned);
     vec![
         part(has_editor, || view! { <div class="page__editor"><Editor/></div> }.into_any()),

@@ -15,11 +15,20 @@ use leptos::prelude::*;
 pub use frame::frame;
 pub use panes::pane_of;
 
-use crate::page::Page;
+use crate::context::feature_context;
 use crate::workspace::Workspace;
 use crate::{dom, url};
 use orrery_ui_model::intent::Intent;
 use orrery_view::embed::Pane;
+
+feature_context! {
+    EmbedContext {
+        editor: crate::editor::EditorState,
+        engine: crate::engine::Engine,
+        raft: crate::raft::RaftState,
+        workspace: crate::workspace::WorkspaceState,
+    }
+}
 
 /// The height from which an open terminal leaves the picture enough room.
 const TALL_MIN: f64 = 600.0;
@@ -32,15 +41,15 @@ pub fn embed(workspace: Workspace) -> AnyView {
     }
     api::start(workspace, None);
     if url::param("play") == "1" {
-        workspace.page.send(Intent::Play);
+        workspace.cx.send(Intent::Play);
     }
     // The caller would render another embed whenever a signal that is read here changes.
     untrack(|| {
         let listed = listed();
         if !listed.contains(&Pane::Terminal) {
-            refusal::open_in_editor(workspace.page);
+            refusal::open_in_editor(workspace.cx.to());
         } else if dom::window_size().1 >= TALL_MIN {
-            workspace.page.layout.open_terminal();
+            workspace.cx.layout.open_terminal();
         }
         frame(workspace, listed, None)
     })
@@ -51,9 +60,9 @@ fn listed() -> Vec<Pane> {
 }
 
 /// Returns whether a lesson leaves the terminal closed until the learner has to type.
-pub fn spares_terminal(page: Page) -> bool {
+pub fn spares_terminal(cx: EmbedContext) -> bool {
     let is_low = dom::window_size().1 < TALL_MIN;
-    page.mode.is_embed() && (is_low || is_figure()) && !listed().contains(&Pane::Terminal)
+    cx.mode.is_embed() && (is_low || is_figure()) && !listed().contains(&Pane::Terminal)
 }
 
 /// Returns whether the poster of a named figure has opened this embed.

@@ -2,10 +2,11 @@
 
 use leptos::prelude::*;
 
+use super::EmbedContext;
 use crate::close_up::end_zoom;
 use crate::derived::memo;
 use crate::dom;
-use crate::page::{Centre, LayoutPanel, Page};
+use crate::page::{Centre, LayoutPanel};
 use crate::text::t;
 use orrery_i18n::chrome;
 use orrery_ui_model::embed::{Arrangement, COLUMNS_WIDTH_MIN, title};
@@ -20,51 +21,48 @@ pub struct Panes {
 }
 
 impl Panes {
-    pub fn new(page: Page, listed: Vec<Pane>) -> Self {
+    pub fn new(cx: EmbedContext, listed: Vec<Pane>) -> Self {
         let is_console = |pane: Pane| matches!(pane, Pane::Terminal | Pane::Activity);
         let lists_console = listed.iter().copied().any(is_console);
         // A terminal that was asked for stays.
         let has_terminal = Memo::new(move |had: Option<&bool>| {
-            had.copied().unwrap_or(lists_console)
-                || page.mode.has_lesson()
-                || is_console(wanted(page))
+            had.copied().unwrap_or(lists_console) || cx.mode.has_lesson() || is_console(wanted(cx))
         });
         let places = memo(move || {
-            let store = page.store;
-            let has_users = store.traffic.is_on.get() || page.centre.get() == Centre::App;
-            let is_edited = page.layout.wants_editor.get() || store.editing.with(Option::is_some);
+            let store = cx.store;
+            let has_users = store.traffic.is_on.get() || cx.centre.get() == Centre::App;
+            let is_edited = cx.layout.wants_editor.get() || store.editing.with(Option::is_some);
             let needs = [
                 (Pane::App, has_users && listed.contains(&Pane::Map) && !store.mode.has_lesson()),
                 (Pane::Yaml, is_edited),
                 (Pane::Terminal, has_terminal.get()),
-                (Pane::Activity, wanted(page) == Pane::Activity),
+                (Pane::Activity, wanted(cx) == Pane::Activity),
             ];
             let needed: Vec<Pane> = needs.iter().filter(|it| it.1).map(|it| it.0).collect();
-            let has_column =
-                page.layout.width.get() >= COLUMNS_WIDTH_MIN && !store.mode.has_lesson();
+            let has_column = cx.layout.width.get() >= COLUMNS_WIDTH_MIN && !store.mode.has_lesson();
             Arrangement::new(&listed, &needed, has_column)
         });
         let front = Memo::new(move |before: Option<&Pane>| {
             let places = places.get();
-            let recent = [wanted(page)].into_iter().chain(before.copied());
+            let recent = [wanted(cx)].into_iter().chain(before.copied());
             let mut candidates = recent.chain(places.tabs.iter().copied());
             let found = candidates.find(|pane| places.can_be_in_front(*pane));
-            found.filter(|pane| !pane.is_view()).unwrap_or_else(|| pane_of(page.centre.get()))
+            found.filter(|pane| !pane.is_view()).unwrap_or_else(|| pane_of(cx.centre.get()))
         });
         Self { places, front, has_terminal }
     }
 }
 
 /// Renders the tabs, if there is a choice.
-pub fn tabs(page: Page, panes: Panes) -> AnyView {
+pub fn tabs(cx: EmbedContext, panes: Panes) -> AnyView {
     let tabs = memo(move || panes.places.get().tabs);
     let tab = move |pane: Pane| {
         let choose = move |_| {
-            page.layout.close_details();
-            show(page, pane);
+            cx.layout.close_details();
+            show(cx, pane);
             // A phone's keyboard would cover the output.
             if pane == Pane::Terminal && !dom::media("(pointer: coarse)") {
-                page.layout.focus_terminal();
+                cx.layout.focus_terminal();
             }
         };
         view! {
@@ -99,31 +97,31 @@ pub const fn pane_of(centre: Centre) -> Pane {
 }
 
 /// Returns the pane that was last asked for.
-fn wanted(page: Page) -> Pane {
-    match page.layout.panel.get() {
+fn wanted(cx: EmbedContext) -> Pane {
+    match cx.layout.panel.get() {
         LayoutPanel::Editor => Pane::Yaml,
         LayoutPanel::Terminal => Pane::Terminal,
         LayoutPanel::Activity => Pane::Activity,
         LayoutPanel::Inspector => Pane::Inspector,
-        LayoutPanel::Centre => pane_of(page.centre.get()),
+        LayoutPanel::Centre => pane_of(cx.centre.get()),
     }
 }
 
 /// Brings a pane into view.
-pub fn show(page: Page, pane: Pane) {
+pub fn show(cx: EmbedContext, pane: Pane) {
     let centre = Centre::ALL.into_iter().find(|centre| pane_of(*centre) == pane);
-    if let Some(centre) = centre.filter(|centre| *centre != page.centre.get_untracked()) {
-        end_zoom(page);
-        page.centre.set(centre);
+    if let Some(centre) = centre.filter(|centre| *centre != cx.centre.get_untracked()) {
+        end_zoom(cx.to());
+        cx.centre.set(centre);
     }
     match pane {
-        Pane::Inspector => page.show_details(),
-        Pane::Yaml => page.layout.panel.set(LayoutPanel::Editor),
-        Pane::Terminal => page.layout.panel.set(LayoutPanel::Terminal),
-        Pane::Activity => page.layout.panel.set(LayoutPanel::Activity),
+        Pane::Inspector => cx.show_details(),
+        Pane::Yaml => cx.layout.panel.set(LayoutPanel::Editor),
+        Pane::Terminal => cx.layout.panel.set(LayoutPanel::Terminal),
+        Pane::Activity => cx.layout.panel.set(LayoutPanel::Activity),
         _ => {
-            page.layout.close_details();
-            page.layout.panel.set(LayoutPanel::Centre);
+            cx.layout.close_details();
+            cx.layout.panel.set(LayoutPanel::Centre);
         }
     }
 }

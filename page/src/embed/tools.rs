@@ -4,9 +4,10 @@ use leptos::prelude::*;
 use wasm_bindgen::JsValue;
 use web_sys::{Event, MouseEvent};
 
+use super::EmbedContext;
 use crate::header::menu;
 use crate::icons::Icon;
-use crate::page::{LayoutPanel, Page};
+use crate::page::LayoutPanel;
 use crate::text::t;
 use crate::widgets::menu::{Group, Item};
 use crate::workspace::Workspace;
@@ -14,31 +15,31 @@ use crate::{dom, url};
 use orrery_i18n::{chrome, layout as texts};
 
 pub fn tools(workspace: Workspace) -> AnyView {
-    view! { <div class="embed__tools"><OpenFull workspace/>{menu::button(groups)}</div> }.into_any()
+    view! { <div class="embed__tools"><OpenFull workspace/>{menu::button(|cx| groups(cx.to()))}</div> }.into_any()
 }
 
-fn groups(page: Page) -> Vec<Group> {
-    let lang = page.lang.get();
-    let mut parts = menu::view(page, lang);
+fn groups(cx: EmbedContext) -> Vec<Group> {
+    let lang = cx.lang.get();
+    let mut parts = menu::view(cx.to(), lang);
     // A tutorial's files belong to its blocks.
-    if page.store.tutorial.blocks.with(Vec::is_empty) {
-        parts.items.push(Item::new(texts::EDITOR[lang], move || {
-            page.layout.panel.set(LayoutPanel::Editor)
-        }));
+    if cx.store.tutorial.blocks.with(Vec::is_empty) {
+        parts
+            .items
+            .push(Item::new(texts::EDITOR[lang], move || cx.layout.panel.set(LayoutPanel::Editor)));
     }
-    parts.items.push(Item::new(texts::DETAILS[lang], move || page.show_details()));
-    [vec![parts], crate::timebar::menu_groups(page, menu::BUTTON)].concat()
+    parts.items.push(Item::new(texts::DETAILS[lang], move || cx.show_details()));
+    [vec![parts], crate::timebar::menu_groups(cx.to(), menu::BUTTON)].concat()
 }
 
 /// The link that opens the full page with everything that was done in the embed.
 #[component]
 fn OpenFull(workspace: Workspace) -> impl IntoView {
-    let page = workspace.page;
+    let cx: EmbedContext = workspace.cx.to();
     let href = move || {
-        let is_changed = page.workspace.change_count.get_untracked() > 0;
+        let is_changed = cx.workspace.change_count.get_untracked() > 0;
         let saved = is_changed.then(|| workspace.saveable_document()).flatten();
         url::full_page_url(
-            url::view_name(page),
+            url::view_name(*cx),
             workspace.recorded_step(),
             saved.map(|saved| saved.hash),
         )
@@ -64,7 +65,7 @@ fn OpenFull(workspace: Workspace) -> impl IntoView {
     let link_as_text = move |address: String| {
         view! {
             <label class="embed__address" role="alert">
-                {move || orrery_i18n::embed::NO_NEW_TAB[page.lang.get()]}
+                {move || orrery_i18n::embed::NO_NEW_TAB[cx.lang.get()]}
                 <input
                     readonly
                     value=address

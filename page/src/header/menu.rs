@@ -5,10 +5,12 @@ use leptos::prelude::*;
 use crate::dom;
 use orrery_i18n::sessions;
 
+use super::HeaderContext;
 use super::break_menu;
 use crate::actions::actions_for;
+use crate::context::Context;
 use crate::icons::Icon;
-use crate::page::{Centre, Dialog, LayoutPanel, Page};
+use crate::page::{Centre, Dialog, LayoutPanel};
 use crate::text::{Message, t};
 use crate::widgets::menu::{Group, Item, MenuButton};
 use crate::{centre, editor, manual, stress, traffic, workspace};
@@ -24,7 +26,7 @@ use orrery_view::subject::Subject;
 pub const BUTTON: &str = "main-menu";
 
 /// Renders that button. An embed has `groups` of its own.
-pub fn button(groups: fn(Page) -> Vec<Group>) -> impl IntoView {
+pub fn button(groups: fn(Context) -> Vec<Group>) -> impl IntoView {
     let title: Message = &texts::MENU;
     view! {
         <MenuButton id=BUTTON title=title groups=groups>
@@ -34,29 +36,29 @@ pub fn button(groups: fn(Page) -> Vec<Group>) -> impl IntoView {
     }
 }
 
-pub(super) fn groups(page: Page) -> Vec<Group> {
-    let lang = page.lang.get();
-    let mut groups = vec![cluster(page, lang)];
+pub(super) fn groups(cx: HeaderContext) -> Vec<Group> {
+    let lang = cx.lang.get();
+    let mut groups = vec![cluster(cx, lang)];
     // Learn covers what these act on.
-    if !page.learn.is_open.get() {
-        groups.push(application(page, lang));
-        groups.extend(operations(page));
-        groups.push(view(page, lang));
-        groups.extend(time(page));
+    if !cx.learn.is_open.get() {
+        groups.push(application(cx, lang));
+        groups.extend(operations(cx));
+        groups.push(view(cx, lang));
+        groups.extend(time(cx));
     }
-    groups.extend(page.workspace.get().into_iter().flat_map(workspace::menu));
-    groups.push(help(page, lang));
+    groups.extend(cx.workspace.get().into_iter().flat_map(workspace::menu));
+    groups.push(help(cx, lang));
     groups
 }
 
-fn dialog(page: Page, label: &str, dialog: Dialog) -> Item {
-    Item::new(label, move || page.dialog.set(Some(dialog.clone())))
+fn dialog(cx: HeaderContext, label: &str, dialog: Dialog) -> Item {
+    Item::new(label, move || cx.dialog.set(Some(dialog.clone())))
 }
 
 /// Returns the actions on the whole cluster, under its version, size and seed.
-fn cluster(page: Page, lang: Lang) -> Group {
-    let store = page.store;
-    if !page.workspace.is_started() {
+fn cluster(cx: HeaderContext, lang: Lang) -> Group {
+    let store = cx.store;
+    if !cx.workspace.is_started() {
         return Group::new("", Vec::new());
     }
     let size = match store.has_only_etcd() {
@@ -66,86 +68,84 @@ fn cluster(page: Page, lang: Lang) -> Group {
                 .text(lang)
         }
     };
-    let faults = move || break_menu::groups(page, BUTTON);
-    let mut items = vec![dialog(page, workspace_texts::NEW_CLUSTER_MENU[lang], Dialog::NewCluster)];
-    if !page.learn.is_open.get() {
-        items.push(Item::submenu(page, chrome::BREAK_SOMETHING[lang], BUTTON, faults));
+    let faults = move || break_menu::groups(cx, BUTTON);
+    let mut items = vec![dialog(cx, workspace_texts::NEW_CLUSTER_MENU[lang], Dialog::NewCluster)];
+    if !cx.learn.is_open.get() {
+        items.push(Item::submenu(*cx, chrome::BREAK_SOMETHING[lang], BUTTON, faults));
     }
-    items.push(dialog(page, share::SHARE[lang], Dialog::Share));
+    items.push(dialog(cx, share::SHARE[lang], Dialog::Share));
     Group::new(&format!("{}\n{size}", chrome::KUBERNETES_VERSION[lang]), items)
 }
 
-fn application(page: Page, lang: Lang) -> Group {
+fn application(cx: HeaderContext, lang: Lang) -> Group {
     let mut items =
-        vec![Item::submenu(page, panels::EXAMPLES[lang], BUTTON, move || editor::examples(page))];
-    if editor::has_manifest(page) && !page.store.has_only_etcd() {
-        items.push(Item::new(panels::APPLY[lang], move || editor::apply(page)));
+        vec![Item::submenu(*cx, panels::EXAMPLES[lang], BUTTON, move || editor::examples(cx.to()))];
+    if editor::has_manifest(cx.to()) && !cx.store.has_only_etcd() {
+        items.push(Item::new(panels::APPLY[lang], move || editor::apply(cx.to())));
         items.push(Item::new(stress_texts::STRESS_TEST[lang], move || {
-            stress::test_active_file(page)
+            stress::test_active_file(cx.to())
         }));
     }
-    items.push(Item::new(texts::DETAILS[lang], move || page.show_details()));
-    if page.store.traffic.is_on.get() {
-        items.push(Item::new(STOP_USERS[lang], move || traffic::stop_users(page)));
-    } else if page.store.traffic.targets.with(|all| !all.is_empty()) {
-        items.push(Item::new(SEND_USERS[lang], move || traffic::send_users(page, None)));
+    items.push(Item::new(texts::DETAILS[lang], move || cx.show_details()));
+    if cx.store.traffic.is_on.get() {
+        items.push(Item::new(STOP_USERS[lang], move || traffic::stop_users(cx.to())));
+    } else if cx.store.traffic.targets.with(|all| !all.is_empty()) {
+        items.push(Item::new(SEND_USERS[lang], move || traffic::send_users(cx.to(), None)));
     }
-    items.extend(trace(page, lang));
+    items.extend(trace(cx, lang));
     Group::new(texts::APPLICATION[lang], items)
 }
 
 /// Returns the item that opens the story of what has just happened, or else of the last command.
-fn trace(page: Page, lang: Lang) -> Option<Item> {
-    let latest = page.store.narration.with(|it| Some(it.as_ref()?.subject.clone()));
-    let command = page.store.lines.with(|lines| {
+fn trace(cx: HeaderContext, lang: Lang) -> Option<Item> {
+    let latest = cx.store.narration.with(|it| Some(it.as_ref()?.subject.clone()));
+    let command = cx.store.lines.with(|lines| {
         let mut commands = lines.iter().rev().filter(|it| it.1.kind == LineKind::Prompt);
         commands.find_map(|(_, line)| line.pieces.first()?.link.clone())
     });
     let command = latest.or(command)?;
-    Some(Item::new(chrome::TRACE[lang], move || page.select(command.clone())))
+    Some(Item::new(chrome::TRACE[lang], move || cx.select(command.clone())))
 }
 
 /// Returns the actions on the selected object, or else on the first workload.
-fn operations(page: Page) -> Option<Group> {
-    let selected = page.selected.get().filter(|it| it.object().is_some());
-    let first = || page.store.workloads().into_iter().find(|it| !it.is_system());
+fn operations(cx: HeaderContext) -> Option<Group> {
+    let selected = cx.selected.get().filter(|it| it.object().is_some());
+    let first = || cx.store.workloads().into_iter().find(|it| !it.is_system());
     let subject = selected.or_else(|| first().map(Subject::Object))?;
-    let items = actions_for(page, &subject).into_iter().flat_map(|group| group.items);
+    let items = actions_for(*cx, &subject).into_iter().flat_map(|group| group.items);
     let items = items.map(|item| Item { detail: String::new(), ..item }).collect();
     Some(Group::new(&subject.label(), items))
 }
 
-pub fn view(page: Page, lang: Lang) -> Group {
+pub fn view(cx: HeaderContext, lang: Lang) -> Group {
     let switch = |state: RwSignal<bool>, turn_on: &str, turn_off: &str| {
         let is_on = state.get();
         Item::new(if is_on { turn_off } else { turn_on }, move || state.set(!is_on))
     };
     let mut items = Vec::new();
-    if matches!(page.centre.get(), Centre::Map | Centre::App) {
-        items.push(switch(page.layout.as_table, texts::AS_TABLE[lang], texts::AS_PICTURE[lang]));
+    if matches!(cx.centre.get(), Centre::Map | Centre::App) {
+        items.push(switch(cx.layout.as_table, texts::AS_TABLE[lang], texts::AS_PICTURE[lang]));
     }
-    if page.centre.get() == Centre::Map {
-        let state = page.store.wants_system_pods;
+    if cx.centre.get() == Centre::Map {
+        let state = cx.store.wants_system_pods;
         items.push(switch(state, texts::SHOW_SYSTEM_PODS[lang], texts::HIDE_SYSTEM_PODS[lang]));
     }
-    items.push(Item::new(panels::TERMINAL[lang], move || page.layout.focus_terminal()));
-    items.push(Item::new(panels::RECORD[lang], move || {
-        page.layout.panel.set(LayoutPanel::Activity)
-    }));
+    items.push(Item::new(panels::TERMINAL[lang], move || cx.layout.focus_terminal()));
+    items.push(Item::new(panels::RECORD[lang], move || cx.layout.panel.set(LayoutPanel::Activity)));
     Group::new(texts::VIEW[lang], items)
 }
 
-fn time(page: Page) -> Vec<Group> {
-    [crate::timebar::menu_groups(page, BUTTON), centre::branch_menu(page)].concat()
+fn time(cx: HeaderContext) -> Vec<Group> {
+    [crate::timebar::menu_groups(cx.to(), BUTTON), centre::branch_menu(cx.to())].concat()
 }
 
-fn help(page: Page, lang: Lang) -> Group {
-    let is_dark = page.dark.get();
+fn help(cx: HeaderContext, lang: Lang) -> Group {
+    let is_dark = cx.dark.get();
     let theme = if is_dark { chrome::THEME_TO_LIGHT[lang] } else { chrome::THEME_TO_DARK[lang] };
     let items = vec![
-        Item::new(theme, move || page.dark.set(!is_dark)),
-        dialog(page, chrome::HELP[lang], Dialog::Help),
-        Item::new(orrery_i18n::manual::OPEN[lang], move || manual::open(page)),
+        Item::new(theme, move || cx.dark.set(!is_dark)),
+        dialog(cx, chrome::HELP[lang], Dialog::Help),
+        Item::new(orrery_i18n::manual::OPEN[lang], move || manual::open(*cx)),
     ];
     // `index.html` keeps this state.
     let offline = match dom::get(&dom::get(&window(), "orrery"), "offline").as_string().as_deref() {

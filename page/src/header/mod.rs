@@ -6,12 +6,20 @@ pub mod menu;
 use leptos::prelude::*;
 
 use super::icons::Icon;
-use super::page::{Centre, Dialog, Page, page};
+use super::page::{Centre, Dialog};
 use super::text::{Message, t};
 use super::widgets::menu::{Group, Item, MenuButton};
 use super::widgets::{Button, ButtonKind};
+use crate::context::{Context, context, feature_context};
 use crate::learn::show_learn;
 use orrery_i18n::{chrome, course, raft, share};
+
+feature_context! {
+    HeaderContext {
+        learn: crate::learn::LearnState,
+        workspace: crate::workspace::WorkspaceState,
+    }
+}
 
 /// The views that have a tab, each with its label.
 const VIEWS: [(Centre, Message); 4] = [
@@ -25,9 +33,9 @@ pub const LOGO: &str = r##"<use href="#orrery"/>"##;
 
 #[component]
 pub fn Header() -> impl IntoView {
-    let page = page();
-    let share = move |_| page.dialog.set(Some(Dialog::Share));
-    let faults: fn(Page) -> Vec<Group> = |page| break_menu::groups(page, "break-menu");
+    let cx: HeaderContext = context();
+    let share = move |_| cx.dialog.set(Some(Dialog::Share));
+    let faults: fn(Context) -> Vec<Group> = |cx| break_menu::groups(cx.to(), "break-menu");
     view! {
         <header class="header">
             <h1 class="header__logo">
@@ -36,16 +44,16 @@ pub fn Header() -> impl IntoView {
             </h1>
             <Views/>
             <div class="header__tools">
-                <MenuButton id="view-menu" title=&chrome::VIEWS groups=view_menu>
-                    {move || current_view(page).1[page.lang.get()]}
+                <MenuButton id="view-menu" title=&chrome::VIEWS groups=|cx| view_menu(cx.to())>
+                    {move || current_view(cx).1[cx.lang.get()]}
                     <Icon name="chevron-down"/>
                 </MenuButton>
                 <button
                     type="button"
                     id="learn-button"
                     class="button button--quiet"
-                    aria-current=move || page.learn.is_open.get().then_some("page")
-                    on:click=move |_| show_learn(page, true)
+                    aria-current=move || cx.learn.is_open.get().then_some("page")
+                    on:click=move |_| show_learn(cx.to(), true)
                 >
                     <Icon name="book"/>
                     {t(&course::VIEW_LEARN)}
@@ -60,37 +68,37 @@ pub fn Header() -> impl IntoView {
                 <button
                     type="button"
                     class="button button--quiet header__lang"
-                    lang=move || page.lang.get().other().tag()
+                    lang=move || cx.lang.get().other().tag()
                     data-tip=t(&chrome::SWITCH_LANGUAGE)
-                    on:click=move |_| page.lang.update(|lang| *lang = lang.other())
+                    on:click=move |_| cx.lang.update(|lang| *lang = lang.other())
                 >
                     {t(&chrome::OTHER_LANGUAGE)}
                 </button>
-                {menu::button(menu::groups)}
+                {menu::button(|cx| menu::groups(cx.to()))}
             </div>
         </header>
     }
 }
 
 /// Returns the tab of the present view. A Service's close-up belongs to Cluster.
-fn current_view(page: Page) -> (Centre, Message) {
-    VIEWS.into_iter().find(|it| it.0 == page.centre.get()).unwrap_or(VIEWS[0])
+fn current_view(cx: HeaderContext) -> (Centre, Message) {
+    VIEWS.into_iter().find(|it| it.0 == cx.centre.get()).unwrap_or(VIEWS[0])
 }
 
-fn is_current(page: Page, centre: Centre) -> bool {
-    current_view(page).0 == centre && !page.learn.is_open.get()
+fn is_current(cx: HeaderContext, centre: Centre) -> bool {
+    current_view(cx).0 == centre && !cx.learn.is_open.get()
 }
 
 #[component]
 fn Views() -> impl IntoView {
-    let page = page();
+    let cx: HeaderContext = context();
     let tab = move |(centre, text): (Centre, Message)| {
         view! {
             <button
                 type="button"
                 class="header__view"
-                aria-current=move || is_current(page, centre).then_some("page")
-                on:click=move |_| page.show_view(centre)
+                aria-current=move || is_current(cx, centre).then_some("page")
+                on:click=move |_| cx.show_view(centre)
             >
                 {t(text)}
             </button>
@@ -100,10 +108,10 @@ fn Views() -> impl IntoView {
 }
 
 /// Returns the views as a menu, for a header that has no room for their tabs.
-fn view_menu(page: Page) -> Vec<Group> {
+fn view_menu(cx: HeaderContext) -> Vec<Group> {
     let item = |(centre, text): (Centre, Message)| Item {
-        checked: is_current(page, centre),
-        ..Item::new(text[page.lang.get()], move || page.show_view(centre))
+        checked: is_current(cx, centre),
+        ..Item::new(text[cx.lang.get()], move || cx.show_view(centre))
     };
     vec![Group::new("", VIEWS.map(item).into())]
 }

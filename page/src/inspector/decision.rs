@@ -2,7 +2,8 @@
 
 use leptos::prelude::*;
 
-use crate::page::page;
+use super::InspectorContext;
+use crate::context::context;
 use crate::text::{RichText, t};
 use orrery_i18n::panels;
 use orrery_view::inspector::{Decision, NodeScore, NodeVerdict};
@@ -15,13 +16,13 @@ pub fn DecisionTable(
     /// The result of one scheduling cycle.
     decision: Decision,
 ) -> impl IntoView {
-    let page = page();
+    let cx: InspectorContext = context();
     let columns = decision.plugins.clone();
     let scored = decision.nodes.iter().any(|node| node.total().is_some());
     let width = columns.len() + 1;
     let headers = columns.into_iter().map(|plugin| {
         let tip = plugin.to_string();
-        let short = move || panels::plugin(&plugin, page.lang.get()).to_string();
+        let short = move || panels::plugin(&plugin, cx.lang.get()).to_string();
         view! { <th scope="col" data-tip=tip>{short}</th> }
     });
     let headers = scored.then(|| headers.collect_view());
@@ -48,7 +49,7 @@ pub fn DecisionTable(
 
 /// Renders a node, with `width` cells after its name.
 fn node_row(row: NodeScore, width: usize) -> impl IntoView {
-    let page = page();
+    let cx: InspectorContext = context();
     let total = row.total();
     let name = vec![TextSpan::Link(row.node.clone(), Subject::node(&row.node))];
     let rest = match row.verdict {
@@ -58,7 +59,7 @@ fn node_row(row: NodeScore, width: usize) -> impl IntoView {
         }
         NodeVerdict::Refused(plugin, reason) => view! {
             <td class="scores__refused" colspan=width.to_string() data-tip=plugin.to_string()>
-                {move || page.lang.get().pick(&reason).to_string()}
+                {move || cx.lang.get().pick(&reason).to_string()}
             </td>
         }
         .into_any(),

@@ -4,8 +4,9 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 
+use super::InspectorContext;
+use crate::context::context;
 use crate::icons::Icon;
-use crate::page::page;
 use crate::text::label;
 use crate::widgets::Empty;
 use orrery_i18n::panels;
@@ -24,10 +25,10 @@ pub fn Events(view: Arc<InspectorView>) -> impl IntoView {
 }
 
 fn item(event: EventView) -> impl IntoView {
-    let page = page();
+    let cx: InspectorContext = context();
     let from = event.from.to_string();
     let count = event.count;
-    let source = move || panels::event_from(&from, count).plain(page.lang.get());
+    let source = move || panels::event_from(&from, count).plain(cx.lang.get());
     let icon = if event.warning { "warning" } else { "info" };
     view! {
         <li class="events__event" class:events__event--warning=event.warning>

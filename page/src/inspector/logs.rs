@@ -4,8 +4,9 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 
+use super::InspectorContext;
+use crate::context::context;
 use crate::derived::memo;
-use crate::page::page;
 use crate::panel::TopicPanel;
 use orrery_ui_model::panel::Topic;
 use orrery_view::inspector::InspectorView;
@@ -13,12 +14,12 @@ use orrery_view::inspector::InspectorView;
 /// The tail of the logs, or the reason that there are none.
 #[component]
 pub fn Logs(view: Arc<InspectorView>) -> impl IntoView {
-    let page = page();
+    let cx: InspectorContext = context();
     let topic = Topic::NoLogs(view.subject.clone());
     let text = memo(move || {
         // The clock updates a few times per second, often enough to follow the logs.
-        page.store.clock.track();
-        page.query(|host| host.logs(&view.subject))
+        cx.store.clock.track();
+        cx.query(|host| host.logs(&view.subject))
     });
     let is_empty = memo(move || text.with(String::is_empty));
     move || match is_empty.get() {

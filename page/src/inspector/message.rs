@@ -3,21 +3,22 @@
 use leptos::prelude::*;
 use smol_str::SmolStr;
 
-use crate::page::page;
+use super::InspectorContext;
+use crate::context::context;
 use crate::text::t;
 use orrery_i18n::{Texts, raft};
 use orrery_view::raft::MessageView;
 
 #[component]
 pub fn MessageFields(message: MessageView) -> impl IntoView {
-    let page = page();
+    let cx: InspectorContext = context();
     let field = move |(name, value, meaning): (&'static str, SmolStr, Texts)| {
         view! {
             <div class="message__field">
                 <dt class="message__name" lang="en">{name}</dt>
                 <dd class="message__value">
                     <code lang="en">{value.to_string()}</code>
-                    <span class="message__means">{move || *page.lang.get().pick(&meaning)}</span>
+                    <span class="message__means">{move || *cx.lang.get().pick(&meaning)}</span>
                 </dd>
             </div>
         }

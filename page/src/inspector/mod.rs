@@ -19,12 +19,12 @@ use leptos::prelude::*;
 use crate::story;
 
 use super::derived::memo;
-use super::page::{Page, page};
 use super::text::{Message, label};
 use super::traffic::{FailureDetails, has_selected_request};
 use super::walkthrough::{Walkthrough, WalkthroughFooter};
 use super::widgets::tabs::{panel_id, tab_id};
 use super::widgets::{Empty, Tab, Tabs};
+use crate::context::{context, feature_context};
 use crate::dom;
 use crate::panel::application::{self, application, overview};
 use crate::panel::{TopicPanel, behavior};
@@ -35,6 +35,13 @@ use orrery_view::subject::{ObjectId, Subject};
 
 pub use header::close_button;
 pub use workload::readiness;
+
+feature_context! {
+    InspectorContext {
+        inspector: InspectorState,
+        engine: crate::engine::Engine,
+    }
+}
 
 /// The element ID prefix of the tabs.
 const NAME: &str = "inspect";
@@ -54,17 +61,17 @@ impl InspectorState {
     }
 }
 
-pub fn show_why(page: Page, id: ObjectId) {
-    page.inspector.tab.set(id.keeps_pods().then_some(WHY));
-    page.select(id.into());
+pub fn show_why(cx: InspectorContext, id: ObjectId) {
+    cx.inspector.tab.set(id.keeps_pods().then_some(WHY));
+    cx.select(id.into());
     dom::focus_soon(application::ID);
 }
 
 /// Opens a workload with the focus on its Replicas slider.
-pub fn show_replicas(page: Page, id: ObjectId) {
-    page.inspector.reset();
-    page.select(id.into());
-    page.after_worker(Box::new(|| dom::focus_soon(replicas::ID)));
+pub fn show_replicas(cx: InspectorContext, id: ObjectId) {
+    cx.inspector.reset();
+    cx.select(id.into());
+    cx.after_worker(Box::new(|| dom::focus_soon(replicas::ID)));
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -81,29 +88,29 @@ enum Content {
 
 #[component]
 pub fn Inspector() -> impl IntoView {
-    let page = page();
+    let cx: InspectorContext = context();
     let application = application();
     // An application of one workload is shown as that workload.
-    let subject = memo(move || match inspected(page) {
+    let subject = memo(move || match inspected(cx) {
         Some(view) => Some(view.subject.clone()),
         None => application.only_workload.get().map(Subject::from),
     });
     // What the user selects within a story takes the place of its steps.
     let before_story = StoredValue::new(None);
     let is_selected_later = memo(move || {
-        let selected = page.selected.get();
-        if !page.mode.has_story() || selected.is_none() {
+        let selected = cx.selected.get();
+        if !cx.mode.has_story() || selected.is_none() {
             before_story.set_value(selected.clone());
         }
         selected != before_story.get_value()
     });
     let content = memo(move || match subject.with(Option::is_some) {
-        _ if page.engine.has_left_recording.get() => Content::Loading,
-        _ if has_selected_request(page) => Content::Failure,
-        _ if story::subject(page.store).is_some() && !is_selected_later.get() => Content::Steps,
+        _ if cx.engine.has_left_recording.get() => Content::Loading,
+        _ if has_selected_request(cx.to()) => Content::Failure,
+        _ if story::subject(cx.store).is_some() && !is_selected_later.get() => Content::Steps,
         true => Content::Subject,
         false if application.exists.get() => Content::Application,
-        false if page.store.narration.with(Option::is_some) => Content::Steps,
+        false if cx.store.narration.with(Option::is_some) => Content::Steps,
         false => Content::Nothing,
     });
     // It has to follow the selection before a story opens, too.
@@ -111,8 +118,8 @@ pub fn Inspector() -> impl IntoView {
     move || match content.get() {
         Content::Steps => view! {
             <div class="inspector" id=application::ID tabindex="-1">
-                <div class="application__close">{close_button(page)}</div>
-                {story::list::list(page)}
+                <div class="application__close">{close_button(cx)}</div>
+                {story::list::list(cx.to())}
             </div>
         }
         .into_any(),
@@ -122,7 +129,7 @@ pub fn Inspector() -> impl IntoView {
         Content::Loading => view! {
             <div class="inspector__waiting">
                 {empty(&player::LOADING_ENGINE, &player::LOADING_ENGINE_HINT)}
-                <div class="application__close">{close_button(page)}</div>
+                <div class="application__close">{close_button(cx)}</div>
             </div>
         }
         .into_any(),
@@ -138,36 +145,36 @@ fn empty(title: Message, hint: Message) -> AnyView {
 }
 
 /// Returns the view of the selection, unless that is a lesson, which the player shows.
-fn inspected(page: Page) -> Option<Arc<InspectorView>> {
-    page.store.inspector.get().filter(|it| it.subject != Subject::Script)
+fn inspected(cx: InspectorContext) -> Option<Arc<InspectorView>> {
+    cx.store.inspector.get().filter(|it| it.subject != Subject::Script)
 }
 
 #[component]
 fn Details(subject: Memo<Option<Subject>>) -> impl IntoView {
-    let page = page();
+    let cx: InspectorContext = context();
     let workload = memo(move || {
         let id = subject.get()?.object().cloned().filter(|id| id.keeps_pods())?;
-        inspected(page).is_none_or(|it| !it.gone).then_some(id)
+        inspected(cx).is_none_or(|it| !it.gone).then_some(id)
     });
     let first = memo(move || if workload.with(Option::is_some) { OVERVIEW } else { WHY });
-    let chosen = memo(move || inspected(page).and(page.inspector.tab.get()).unwrap_or(first.get()));
+    let chosen = memo(move || inspected(cx).and(cx.inspector.tab.get()).unwrap_or(first.get()));
     let choose = Callback::new(move |tab: &'static str| {
-        page.inspector.tab.set(Some(tab).filter(|it| *it != first.get_untracked()));
-        if let (None, Some(subject)) = (page.selected.get_untracked(), subject.get_untracked()) {
-            page.select(subject);
+        cx.inspector.tab.set(Some(tab).filter(|it| *it != first.get_untracked()));
+        if let (None, Some(subject)) = (cx.selected.get_untracked(), subject.get_untracked()) {
+            cx.select(subject);
         }
     });
-    let why = why::WhyState::new(page, chosen);
+    let why = why::WhyState::new(cx, chosen);
     let has_news = memo(move || {
-        let is_own = || subject.get().is_some_and(|it| story::list::concerns(page, &it));
-        let is_gone_or_node = inspected(page).is_some_and(|it| it.gone || it.kind == "Node");
+        let is_own = || subject.get().is_some_and(|it| story::list::concerns(cx.to(), &it));
+        let is_gone_or_node = inspected(cx).is_some_and(|it| it.gone || it.kind == "Node");
         chosen.get() == WHY && is_gone_or_node && is_own()
     });
-    let is_story = memo(move || inspected(page).is_some_and(|it| it.walkthrough.is_some()));
+    let is_story = memo(move || inspected(cx).is_some_and(|it| it.walkthrough.is_some()));
     // Back and Next are shown only when there are steps to go through.
     let has_steps = memo(move || {
         is_story.get()
-            || chosen.get() == WHY && inspected(page).is_some_and(|it| it.steps().len() > 1)
+            || chosen.get() == WHY && inspected(cx).is_some_and(|it| it.steps().len() > 1)
     });
     let scrolled: NodeRef<leptos::html::Div> = NodeRef::new();
     Effect::new(move || {
@@ -178,7 +185,7 @@ fn Details(subject: Memo<Option<Subject>>) -> impl IntoView {
         }
     });
     let tabs = move || {
-        let tabs = tabs(page, first.get());
+        let tabs = tabs(cx, first.get());
         let title = label(&panels::INSPECTOR);
         view! {
             <Tabs name=NAME label=title tabs=tabs chosen=chosen on_choose=choose/>
@@ -202,12 +209,12 @@ fn Details(subject: Memo<Option<Subject>>) -> impl IntoView {
                     children=|id| view! { <workload::Workload id=id/> }
                 />
                 {why::diagnosis(why)}
-                {move || has_news.get().then(|| story::list::list(page))}
+                {move || has_news.get().then(|| story::list::list(cx.to()))}
                 {behavior(chosen)}
                 {why::folded_decision(why)}
                 {move || {
                     let tab = Some(chosen.get()).filter(|it| *it != OVERVIEW)?;
-                    Some(panel(tab, inspected(page)?, why))
+                    Some(panel(tab, inspected(cx)?, why))
                 }}
             </div>
             {move || has_steps.get().then(|| view! { <WalkthroughFooter/> })}
@@ -233,11 +240,10 @@ fn panel(chosen: &str, view: Arc<InspectorView>, why: why::WhyState) -> AnyView 
 }
 
 /// Returns the tabs from `first` on.
-fn tabs(page: Page, first: &str) -> Vec<Tab> {
+fn tabs(cx: InspectorContext, first: &str) -> Vec<Tab> {
     let tab = |id: &'static str, text: Message| Tab::new(id, label(text));
-    let count = Signal::derive(move || {
-        inspected(page).map(|it| it.events.len()).filter(|count| *count > 0)
-    });
+    let count =
+        Signal::derive(move || inspected(cx).map(|it| it.events.len()).filter(|count| *count > 0));
     let all = [
         tab(OVERVIEW, &texts::MANAGE),
         tab(WHY, &panels::TAB_WHY),

@@ -2,7 +2,8 @@
 
 use leptos::prelude::*;
 
-use crate::page::page;
+use super::InspectorContext;
+use crate::context::context;
 use crate::text::t;
 use orrery_i18n::panels;
 use orrery_view::inspector::{ComponentActivity, Queue};
@@ -11,7 +12,7 @@ use super::summary::field;
 
 #[component]
 pub fn QueuesView(activity: ComponentActivity) -> impl IntoView {
-    let lang = page().lang;
+    let lang = context::<InspectorContext>().lang;
     let ComponentActivity { queues, recent: last } = activity;
     let is_idle = queues.is_empty();
     let queue = move |Queue { name, waiting, in_progress: working }: Queue| {

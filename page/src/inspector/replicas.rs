@@ -6,9 +6,10 @@ use leptos::html;
 use leptos::prelude::*;
 use web_sys::{Event, HtmlInputElement, KeyboardEvent};
 
+use super::InspectorContext;
+use crate::context::context;
 use crate::derived::memo;
 use crate::dom;
-use crate::page::{Page, page};
 use crate::text::t;
 use orrery_i18n::{cluster, inspector as texts, operations};
 use orrery_ui_model::actions::scale_command;
@@ -43,15 +44,15 @@ impl Draft {
     }
 
     /// Scales after a delay, unless another number is chosen first. Details may be closed by then.
-    fn commit(self, page: Page, id: &ObjectId, count: u32, delay: Duration) {
+    fn commit(self, cx: InspectorContext, id: &ObjectId, count: u32, delay: Duration) {
         // The field of a deleted workload fires `change` as it is removed.
-        if page.store.objects.cell(id).is_none() {
+        if cx.store.objects.cell(id).is_none() {
             return;
         }
         self.set(count);
         let line = scale_command(id, count);
         self.after(delay, move || {
-            page.run_command(Intent::Run(line));
+            cx.run_command(Intent::Run(line));
             self.after(PATIENCE, move || _ = self.count.try_set(None));
         });
     }
@@ -63,11 +64,11 @@ impl Draft {
 
 #[component]
 pub fn Replicas(id: ObjectId) -> impl IntoView {
-    let page = page();
+    let cx: InspectorContext = context();
     let id = StoredValue::new(id);
     let wanted = memo(move || {
-        page.store.objects.track_keys();
-        let object = page.store.objects.cell(&id.get_value());
+        cx.store.objects.track_keys();
+        let object = cx.store.objects.cell(&id.get_value());
         object.and_then(|it| it.with(|it| it.ready)).map_or(0, |(_, wanted)| wanted)
     });
     let draft = Draft::default();
@@ -88,7 +89,7 @@ pub fn Replicas(id: ObjectId) -> impl IntoView {
     let delay = StoredValue::new(KEY_PAUSE);
     let slid = |event: &Event| event_target_value(event).parse::<u32>().unwrap_or(0);
     let on_change =
-        move |event: Event| draft.commit(page, &id.get_value(), slid(&event), delay.get_value());
+        move |event: Event| draft.commit(cx, &id.get_value(), slid(&event), delay.get_value());
     // A drag that ends where it began fires no change.
     let on_release = move |_| {
         if count.get_untracked() == wanted.get_untracked() {
@@ -107,11 +108,11 @@ pub fn Replicas(id: ObjectId) -> impl IntoView {
         let field: HtmlInputElement = event_target(&event);
         let max = REPLICAS_MAX.max(wanted.get_untracked());
         match parse_grouped(&field.value()).filter(|it| *it <= max) {
-            Some(typed) => draft.commit(page, &id.get_value(), typed, Duration::ZERO),
+            Some(typed) => draft.commit(cx, &id.get_value(), typed, Duration::ZERO),
             None => {
                 restore(field);
-                page.toasts
-                    .offer(&operations::whole_number(0, max).text(page.lang.get_untracked()), None);
+                cx.toasts
+                    .offer(&operations::whole_number(0, max).text(cx.lang.get_untracked()), None);
             }
         }
     };
@@ -151,7 +152,7 @@ pub fn Replicas(id: ObjectId) -> impl IntoView {
             </div>
             <code>{move || words(&scale_command(&id.get_value(), count.get()))}</code>
             <p class="replicas__note" id="replicas-note">
-                {move || overrider(page, &id.get_value(), count.get())}
+                {move || overrider(cx, &id.get_value(), count.get())}
             </p>
         </section>
     }
@@ -164,9 +165,9 @@ fn words(command: &str) -> Vec<AnyView> {
 }
 
 /// Names the Deployment or the autoscaler that overrides a count.
-fn overrider(page: Page, id: &ObjectId, count: u32) -> Option<String> {
-    let objects = page.store.objects;
-    let lang = page.lang.get();
+fn overrider(cx: InspectorContext, id: &ObjectId, count: u32) -> Option<String> {
+    let objects = cx.store.objects;
+    let lang = cx.lang.get();
     objects.track_keys();
     let owner = objects.cell(id)?.with(|it| it.owner.clone());
     if let Some(owner) = owner.filter(|it| it.kind == "Deployment") {

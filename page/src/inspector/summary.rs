@@ -2,7 +2,8 @@
 
 use leptos::prelude::*;
 
-use crate::page::page;
+use super::InspectorContext;
+use crate::context::context;
 use crate::text::{RichText, StateIcon};
 use orrery_view::inspector::{Field, Section, Value};
 use orrery_view::story::TextSpan;
@@ -10,7 +11,7 @@ use orrery_view::story::TextSpan;
 /// The fields, grouped into sections.
 #[component]
 pub fn Summary() -> impl IntoView {
-    let summary = page().store.summary;
+    let summary = context::<InspectorContext>().store.summary;
     move || summary.get().into_iter().map(section).collect_view()
 }
 

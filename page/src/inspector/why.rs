@@ -4,9 +4,10 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 
+use super::InspectorContext;
+use crate::context::context;
 use crate::derived::distinct;
 use crate::dom;
-use crate::page::{Page, page};
 use crate::panel::{TopicPanel, blocks, panel_memo};
 use crate::text::{RichText, t};
 use crate::walkthrough::Walkthrough;
@@ -28,14 +29,14 @@ pub struct WhyState {
 
 impl WhyState {
     /// Creates the state; the diagnosis is requested only while `chosen` is this tab.
-    pub fn new(page: Page, chosen: Memo<&'static str>) -> Self {
+    pub fn new(cx: InspectorContext, chosen: Memo<&'static str>) -> Self {
         let topic = move || {
-            let subject = page.store.inspector.with(|view| {
+            let subject = cx.store.inspector.with(|view| {
                 view.as_ref().filter(|it| it.walkthrough.is_none()).map(|it| it.subject.clone())
             });
             subject.filter(|_| chosen.get() == "why").map(Topic::Diagnosis)
         };
-        Self { diagnosis: panel_memo(page, topic), is_unfolded: RwSignal::new(false) }
+        Self { diagnosis: panel_memo(cx.to(), topic), is_unfolded: RwSignal::new(false) }
     }
 
     fn has_fault(self) -> bool {
@@ -45,16 +46,16 @@ impl WhyState {
 
 /// Renders the present fault of the selection.
 pub fn diagnosis(state: WhyState) -> impl IntoView {
-    let page = page();
-    let blocks = move || blocks::all(page, state.diagnosis.get().blocks);
+    let cx: InspectorContext = context();
+    let blocks = move || blocks::all(cx.to(), state.diagnosis.get().blocks);
     view! { <div class="info-panel diagnosis">{blocks}</div> }
 }
 
 /// Renders the scheduling decision below a fault. The fold outlives each view of the selection, so
 /// that an Event takes neither its focus nor a press.
 pub fn folded_decision(state: WhyState) -> impl IntoView {
-    let page = page();
-    let inspected = page.store.inspector;
+    let cx: InspectorContext = context();
+    let inspected = cx.store.inspector;
     let is_shown = distinct(move || {
         state.has_fault() && inspected.get().is_some_and(|it| it.decision.is_some())
     });
@@ -70,7 +71,7 @@ pub fn folded_decision(state: WhyState) -> impl IntoView {
                 on:toggle=dom::while_mounted(toggle)
             >
                 <summary>{t(&panels::SCHEDULING)}</summary>
-                {move || inspected.get().map(|it| explanation(page, &it))}
+                {move || inspected.get().map(|it| explanation(cx, &it))}
             </details>
         </Show>
     }
@@ -78,14 +79,14 @@ pub fn folded_decision(state: WhyState) -> impl IntoView {
 
 #[component]
 pub fn Why(view: Arc<InspectorView>, state: WhyState) -> impl IntoView {
-    let page = page();
+    let cx: InspectorContext = context();
     let is_diagnosed = distinct(move || state.diagnosis.with(|panel| !panel.blocks.is_empty()));
     let has_fault = distinct(move || state.has_fault());
     let shown = view.clone();
     let lead = move || {
         (!has_fault.get()).then(|| {
             let topic = Topic::Infrastructure(shown.subject.clone());
-            view! { <TopicPanel topic=topic/>{explanation(page, &shown)} }.into_any()
+            view! { <TopicPanel topic=topic/>{explanation(cx, &shown)} }.into_any()
         })
     };
     let message = view.message.clone().map(|message| view! { <MessageFields message=message/> });
@@ -106,9 +107,9 @@ pub fn Why(view: Arc<InspectorView>, state: WhyState) -> impl IntoView {
 }
 
 /// Renders the one-sentence explanation and the scheduler's scores.
-fn explanation(page: Page, view: &InspectorView) -> AnyView {
+fn explanation(cx: InspectorContext, view: &InspectorView) -> AnyView {
     let sentence = view.answer.clone().map(|explanation| {
-        let sentence = move || story::explanation(&explanation, page.lang.get());
+        let sentence = move || story::explanation(&explanation, cx.lang.get());
         view! { <p class="answer">{move || view! { <RichText sentence=sentence()/> }}</p> }
     });
     let decision =
@@ -119,18 +120,18 @@ fn explanation(page: Page, view: &InspectorView) -> AnyView {
 /// The apiserver stages that the object's write request passed through, and what each did.
 #[component]
 fn Stages(write: WriteView) -> impl IntoView {
-    let page = page();
+    let cx: InspectorContext = context();
     let stages = StageView::ALL.map(|stage| {
         let note = write.note(stage);
         let outcome = move || match note.as_str() {
-            "" => panels::PASSED_UNCHANGED[page.lang.get()].to_string(),
+            "" => panels::PASSED_UNCHANGED[cx.lang.get()].to_string(),
             revision if stage == StageView::Storage => {
-                panels::stored_as(revision).plain(page.lang.get())
+                panels::stored_as(revision).plain(cx.lang.get())
             }
             note => note.to_string(),
         };
         view! {
-            <dt class="fields__key">{move || panels::stage(stage)[page.lang.get()]}</dt>
+            <dt class="fields__key">{move || panels::stage(stage)[cx.lang.get()]}</dt>
             <dd class="fields__value">{outcome}</dd>
         }
     });

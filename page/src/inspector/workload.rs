@@ -2,9 +2,10 @@
 
 use leptos::prelude::*;
 
+use super::InspectorContext;
 use super::replicas::Replicas;
+use crate::context::context;
 use crate::derived::memo;
-use crate::page::{Page, page};
 use crate::panel::application::application;
 use crate::panel::{blocks, panel_memo};
 use crate::text::t;
@@ -13,10 +14,10 @@ use orrery_ui_model::panel::{Block, Panel, Topic};
 use orrery_view::subject::ObjectId;
 
 /// Renders how many of a workload's pods are ready.
-pub fn readiness(page: Page, id: &ObjectId) -> Option<AnyView> {
-    page.store.objects.track_keys();
-    let (ready, wanted) = page.store.objects.cell(id)?.with(|it| it.ready)?;
-    let text = texts::ready_of(ready, wanted).text(page.lang.get());
+pub fn readiness(cx: InspectorContext, id: &ObjectId) -> Option<AnyView> {
+    cx.store.objects.track_keys();
+    let (ready, wanted) = cx.store.objects.cell(id)?.with(|it| it.ready)?;
+    let text = texts::ready_of(ready, wanted).text(cx.lang.get());
     Some(view! { <span class="inspector__ready">{text}</span> }.into_any())
 }
 
@@ -26,10 +27,10 @@ fn blocks_of(panel: Memo<Panel>, is_wanted: fn(&Block) -> bool) -> Vec<Block> {
 
 #[component]
 pub fn Workload(id: ObjectId) -> impl IntoView {
-    let page = page();
+    let cx: InspectorContext = context();
     let application = application();
     let topic = Topic::Workload(id.clone());
-    let panel = panel_memo(page, move || Some(topic.clone()));
+    let panel = panel_memo(cx.to(), move || Some(topic.clone()));
     let own = Some(id.clone());
     let problems = memo(move || {
         let is_application = application.only_workload.get() == own;
@@ -42,22 +43,22 @@ pub fn Workload(id: ObjectId) -> impl IntoView {
     let can_scale = id.kind != "DaemonSet";
     let workload = id.clone();
     let images = memo(move || {
-        page.store.objects.track_keys();
-        let containers = page.store.objects.cell(&workload)?.with(|it| it.containers.clone());
+        cx.store.objects.track_keys();
+        let containers = cx.store.objects.cell(&workload)?.with(|it| it.containers.clone());
         let images: Vec<&str> = containers.iter().map(|(_, image)| image.as_str()).collect();
         (!images.is_empty()).then(|| images.join(", "))
     });
     view! {
         <div class="application inspector__workload">
             {can_scale.then(|| view! { <Replicas id=id/> })}
-            <div class="info-panel">{move || blocks::all(page, problems.get())}</div>
-            {move || blocks::all(page, rollout.get())}
-            {crate::story::list::list(page)}
+            <div class="info-panel">{move || blocks::all(cx.to(), problems.get())}</div>
+            {move || blocks::all(cx.to(), rollout.get())}
+            {crate::story::list::list(cx.to())}
             <div class="inspector__section inspector__image" hidden=move || images.get().is_none()>
                 <h3>{t(&texts::IMAGE)}</h3>
                 <code>{move || images.get()}</code>
             </div>
-            {move || blocks::all(page, suggestions.get())}
+            {move || blocks::all(cx.to(), suggestions.get())}
         </div>
     }
 }

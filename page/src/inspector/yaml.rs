@@ -4,7 +4,8 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 
-use crate::page::page;
+use super::InspectorContext;
+use crate::context::context;
 use crate::text::t;
 use crate::widgets::IconButton;
 use orrery_i18n::panels;
@@ -14,7 +15,7 @@ use orrery_view::inspector::InspectorView;
 /// Highlighted YAML with a copy button.
 #[component]
 pub fn Yaml(view: Arc<InspectorView>) -> impl IntoView {
-    let page = page();
+    let cx: InspectorContext = context();
     if view.yaml.is_empty() {
         return view! { <p class="dim">{t(&panels::NO_YAML)}</p> }.into_any();
     }
@@ -34,7 +35,7 @@ pub fn Yaml(view: Arc<InspectorView>) -> impl IntoView {
                     icon="copy"
                     class="icon-button--framed"
                     label=Signal::derive(move || copy().to_string())
-                    on_click=move |_| page.toasts.copy(&text)
+                    on_click=move |_| cx.toasts.copy(&text)
                 />
             </div>
             <pre class="yaml__text" tabindex="0">{lines}</pre>

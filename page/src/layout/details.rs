@@ -2,75 +2,77 @@
 
 use leptos::prelude::*;
 
+use super::LayoutContext;
 use super::left::has_raft_panel;
+use crate::context::context;
 use crate::derived::memo;
 use crate::dom;
 use crate::icons::Icon;
 use crate::inspector::Inspector;
-use crate::page::{Centre, LayoutPanel, Page, page};
+use crate::page::{Centre, LayoutPanel};
 use crate::text::t;
 use orrery_i18n::{course, layout as texts, raft};
 use orrery_ui_model::intent::Intent;
 use orrery_view::subject::Subject;
 
 /// Returns whether Details is in view. It closes once it has nothing to show.
-pub fn follow_selection(page: Page) -> Memo<bool> {
-    let layout = page.layout;
+pub fn follow_selection(cx: LayoutContext) -> Memo<bool> {
+    let layout = cx.layout;
     let has_content = memo(move || {
-        layout.wants_overview.get() || page.selected.get().is_some_and(|it| it != Subject::Script)
+        layout.wants_overview.get() || cx.selected.get().is_some_and(|it| it != Subject::Script)
     });
     Effect::new(move || {
         if layout.wants_details.get() && !has_content.get() {
-            close(page);
+            close(cx);
         }
     });
     // A document opens with the details of its selection, which a worker sends later.
     let awaits_selection = RwSignal::new(false);
     Effect::new(move || {
-        close(page);
-        awaits_selection.set(page.workspace.opened.with(Option::is_some));
+        close(cx);
+        awaits_selection.set(cx.workspace.opened.with(Option::is_some));
     });
     Effect::new(move || {
         let has_arrived = awaits_selection.get()
-            && page.selected.with(Option::is_some)
-            && page.store.inspector.with(Option::is_some);
+            && cx.selected.with(Option::is_some)
+            && cx.store.inspector.with(Option::is_some);
         if has_arrived {
             awaits_selection.set(false);
-            if !page.mode.is_guided() && page.centre.get() != Centre::Raft {
+            if !cx.mode.is_guided() && cx.centre.get() != Centre::Raft {
                 layout.wants_details.set(true);
             }
         }
     });
     memo(move || {
-        let has_room = !layout.is_phone.get() || page.layout.panel.get() == LayoutPanel::Inspector;
+        let has_room = !layout.is_phone.get() || cx.layout.panel.get() == LayoutPanel::Inspector;
         layout.wants_details.get() && has_content.get() && has_room
     })
 }
 
-fn close(page: Page) {
-    page.layout.close_details();
-    if page.layout.panel.get_untracked() == LayoutPanel::Inspector {
-        page.layout.panel.set(LayoutPanel::Centre);
+fn close(cx: LayoutContext) {
+    cx.layout.close_details();
+    if cx.layout.panel.get_untracked() == LayoutPanel::Inspector {
+        cx.layout.panel.set(LayoutPanel::Centre);
     }
 }
 
 /// Returns the name of what Details covers.
-fn covered(page: Page) -> String {
-    let lang = page.lang.get();
-    if page.mode.has_lesson() {
+fn covered(cx: LayoutContext) -> String {
+    let lang = cx.lang.get();
+    if cx.mode.has_lesson() {
         course::PLAYER[lang].to_owned()
-    } else if page.layout.is_phone.get() {
+    } else if cx.layout.is_phone.get() {
         texts::MAP[lang].to_owned()
-    } else if has_raft_panel(page) {
+    } else if has_raft_panel(cx) {
         raft::VIEW_RAFT[lang].to_owned()
     } else {
-        page.editor.files.active().map(|file| file.name.to_string()).unwrap_or_default()
+        cx.editor.files.active().map(|file| file.name.to_string()).unwrap_or_default()
     }
 }
 
 #[component]
 pub fn DetailsSheet() -> impl IntoView {
-    let page = page();
+    let cx: LayoutContext = context();
     let opener = document().active_element();
     // The covered column cannot keep the focus.
     if opener.as_ref().is_some_and(|it| it.matches(".page__left *") == Ok(true)) {
@@ -79,9 +81,9 @@ pub fn DetailsSheet() -> impl IntoView {
     let opener = StoredValue::new(opener.map(|it| it.id()).unwrap_or_default());
     let back = move || {
         let opener = opener.get_value();
-        close(page);
-        if page.selected.get_untracked().is_some() {
-            page.send(Intent::Select(None));
+        close(cx);
+        if cx.selected.get_untracked().is_some() {
+            cx.send(Intent::Select(None));
         }
         request_animation_frame(move || {
             dom::focus("centre");
@@ -102,11 +104,11 @@ pub fn DetailsSheet() -> impl IntoView {
                     type="button"
                     id="details-back"
                     class="button button--quiet"
-                    aria-label=move || texts::back_to(&covered(page)).text(page.lang.get())
+                    aria-label=move || texts::back_to(&covered(cx)).text(cx.lang.get())
                     on:click=move |_| back()
                 >
                     <Icon name="chevron-right"/>
-                    <span>{move || covered(page)}</span>
+                    <span>{move || covered(cx)}</span>
                 </button>
                 <span>{title}</span>
             </div>

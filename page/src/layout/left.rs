@@ -2,11 +2,13 @@
 
 use leptos::prelude::*;
 
+use super::LayoutContext;
 use super::LayoutState;
 use crate::centre::machine;
+use crate::context::context;
 use crate::derived::memo;
 use crate::editor::Editor;
-use crate::page::{Centre, Page, page};
+use crate::page::Centre;
 use crate::panel::application::problem_line;
 use crate::player::Player;
 use crate::raft::RaftPanel;
@@ -27,20 +29,20 @@ pub fn LeftColumn(
     /// Whether Details is in front of the column.
     is_covered: Memo<bool>,
 ) -> impl IntoView {
-    let page = page();
-    let name = move || match has_raft_panel(page) {
-        true => raft::VIEW_RAFT[page.lang.get()],
-        false => texts::EDITOR[page.lang.get()],
+    let cx: LayoutContext = context();
+    let name = move || match has_raft_panel(cx) {
+        true => raft::VIEW_RAFT[cx.lang.get()],
+        false => texts::EDITOR[cx.lang.get()],
     };
-    let is_reading = memo(move || page.store.tutorial.is_reading());
+    let is_reading = memo(move || cx.store.tutorial.is_reading());
     let reader = move || {
-        let workspace = page.workspace.get().filter(|_| is_reading.get())?;
+        let workspace = cx.workspace.get().filter(|_| is_reading.get())?;
         Some(view! { <Reader workspace=workspace/> })
     };
     let tab = move || match has_player.get() {
-        true if page.layout.wants_editor.get() => "task",
+        true if cx.layout.wants_editor.get() => "task",
         true => "lesson",
-        false if is_reading.get() && !page.layout.wants_editor.get() => "tutorial",
+        false if is_reading.get() && !cx.layout.wants_editor.get() => "tutorial",
         false => "editor",
     };
     view! {
@@ -48,20 +50,18 @@ pub fn LeftColumn(
             <Show when=move || has_player.get()><Player/></Show>
             {reader}
             <section class="page__editor" aria-label=name>
-                <Show when=move || has_raft_panel(page)><RaftPanel/></Show>
+                <Show when=move || has_raft_panel(cx)><RaftPanel/></Show>
                 <Editor/>
             </section>
             <div class="page__problems">{problem_line(is_covered)}</div>
-            {machine::at(page, machine::Place::LeftColumn)}
+            {machine::at(cx.to(), machine::Place::LeftColumn)}
         </div>
     }
 }
 
 /// Returns whether the Raft view's controls stand in the editor's place.
-pub fn has_raft_panel(page: Page) -> bool {
-    page.centre.get() == Centre::Raft
-        && !page.mode.has_lesson()
-        && !page.store.tutorial.is_reading()
+pub fn has_raft_panel(cx: LayoutContext) -> bool {
+    cx.centre.get() == Centre::Raft && !cx.mode.has_lesson() && !cx.store.tutorial.is_reading()
 }
 
 /// Returns the column's width in this window.

@@ -2,11 +2,13 @@
 
 use leptos::prelude::*;
 
+use super::LayoutContext;
 use super::left::has_raft_panel;
+use crate::context::{Context, context};
 use crate::derived::memo;
 use crate::header::break_menu;
 use crate::icons::Icon;
-use crate::page::{Centre, LayoutPanel, Page, page};
+use crate::page::{Centre, LayoutPanel};
 use crate::text::t;
 use crate::widgets::menu::{Group, MenuButton};
 use crate::widgets::{Button, ButtonKind};
@@ -21,21 +23,21 @@ const TABS: [(LayoutPanel, &str); 3] = [
 
 #[component]
 pub fn PanelBar() -> impl IntoView {
-    let page = page();
-    let current = move || match page.layout.panel.get() {
+    let cx: LayoutContext = context();
+    let current = move || match cx.layout.panel.get() {
         LayoutPanel::Inspector => LayoutPanel::Centre,
         LayoutPanel::Activity => LayoutPanel::Terminal,
         panel => panel,
     };
     let item = move |(panel, icon): (LayoutPanel, &'static str)| {
         let label = move || match panel {
-            LayoutPanel::Editor if has_raft_panel(page) => texts::CONTROLS[page.lang.get()],
-            LayoutPanel::Editor if page.store.tutorial.is_reading() => {
-                manual::TUTORIAL[page.lang.get()]
+            LayoutPanel::Editor if has_raft_panel(cx) => texts::CONTROLS[cx.lang.get()],
+            LayoutPanel::Editor if cx.store.tutorial.is_reading() => {
+                manual::TUTORIAL[cx.lang.get()]
             }
-            LayoutPanel::Editor => texts::EDITOR[page.lang.get()],
-            LayoutPanel::Centre => texts::MAP[page.lang.get()],
-            _ => panels::TERMINAL[page.lang.get()],
+            LayoutPanel::Editor => texts::EDITOR[cx.lang.get()],
+            LayoutPanel::Centre => texts::MAP[cx.lang.get()],
+            _ => panels::TERMINAL[cx.lang.get()],
         };
         view! {
             <button
@@ -43,14 +45,14 @@ pub fn PanelBar() -> impl IntoView {
                 id=format!("tab-{}", panel.slug())
                 class="panel-bar__item"
                 aria-current=move || (current() == panel).then_some("true")
-                on:click=move |_| page.layout.panel.set(panel)
+                on:click=move |_| cx.layout.panel.set(panel)
             >
                 <Icon name=icon/>
                 {label}
             </button>
         }
     };
-    let faults: fn(Page) -> Vec<Group> = |page| break_menu::groups(page, "break-tab");
+    let faults: fn(Context) -> Vec<Group> = |cx| break_menu::groups(cx.to(), "break-tab");
     view! {
         <nav class="panel-bar" aria-label=t(&chrome::PANELS)>
             {TABS.map(item).collect_view()}
@@ -65,19 +67,19 @@ pub fn PanelBar() -> impl IntoView {
 /// Apply below the map until the first command, because the editor's own is in another tab.
 #[component]
 pub fn FirstApply() -> impl IntoView {
-    let page = page();
+    let cx: LayoutContext = context();
     let is_offered = memo(move || {
-        page.layout.is_phone.get()
-            && page.layout.panel.get() == LayoutPanel::Centre
-            && page.centre.get() == Centre::Map
-            && !page.store.shells.has_lines()
-            && page.engine.queued.with(Vec::is_empty)
-            && !page.mode.is_guided()
-            && !page.store.tutorial.is_reading()
-            && editor::has_manifest(page)
+        cx.layout.is_phone.get()
+            && cx.layout.panel.get() == LayoutPanel::Centre
+            && cx.centre.get() == Centre::Map
+            && !cx.store.shells.has_lines()
+            && cx.engine.queued.with(Vec::is_empty)
+            && !cx.mode.is_guided()
+            && !cx.store.tutorial.is_reading()
+            && editor::has_manifest(cx.to())
     });
     let apply = move |_| {
-        editor::apply(page);
+        editor::apply(cx.to());
         dom::focus("centre");
     };
     view! {

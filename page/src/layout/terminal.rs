@@ -2,11 +2,13 @@
 
 use leptos::prelude::*;
 
+use super::LayoutContext;
 use super::{LayoutState, TerminalSize};
 use crate::console::Console;
+use crate::context::context;
 use crate::derived::memo;
 use crate::icons::Icon;
-use crate::page::{LayoutPanel, Page, page};
+use crate::page::LayoutPanel;
 use crate::text::{label, t};
 use crate::widgets::split::Axis;
 use crate::widgets::{IconButton, Split};
@@ -28,9 +30,9 @@ fn height_max(layout: LayoutState) -> f64 {
     (layout.height.get() - BARS_HEIGHT).max(PROMPT_HEIGHT)
 }
 
-fn height(page: Page) -> f64 {
-    let layout = page.layout;
-    let needed = match page.layout.shows_activity.get() {
+fn height(cx: LayoutContext) -> f64 {
+    let layout = cx.layout;
+    let needed = match cx.layout.shows_activity.get() {
         true => WORK_HEIGHT,
         false => layout.needed_height.get(),
     };
@@ -61,19 +63,19 @@ fn resize(layout: LayoutState, height: f64) {
 
 #[component]
 pub fn TerminalRow() -> impl IntoView {
-    let page = page();
-    let layout = page.layout;
+    let cx: LayoutContext = context();
+    let layout = cx.layout;
     let is_open = memo(move || size(layout) != TerminalSize::Closed);
-    listen_for_key(page);
-    open_when_needed(page);
+    listen_for_key(cx);
+    open_when_needed(cx);
     Effect::new(move || {
         if !is_open.get() {
-            page.layout.shows_activity.set(false);
+            cx.layout.shows_activity.set(false);
         }
     });
     let toggle = move |_| match is_open.get_untracked() {
         true => layout.terminal.set(TerminalSize::Closed),
-        false => page.layout.focus_terminal(),
+        false => cx.layout.focus_terminal(),
     };
     let reset = move |()| {
         layout.dragged_height.set(None);
@@ -84,12 +86,12 @@ pub fn TerminalRow() -> impl IntoView {
             class="page__console"
             aria-label=t(&panels::TERMINAL)
             data-theme=move || is_open.get().then_some("dark")
-            style=move || format!("--terminal-h:{}px", height(page))
+            style=move || format!("--terminal-h:{}px", height(cx))
         >
             <Split
                 label=label(&chrome::RESIZE_CONSOLE)
                 axis=Axis::Rows
-                size=Signal::derive(move || height(page))
+                size=Signal::derive(move || height(cx))
                 min=PROMPT_HEIGHT
                 max=Signal::derive(move || height_max(layout))
                 on_resize=move |height: f64| untrack(|| resize(layout, height))
@@ -97,7 +99,7 @@ pub fn TerminalRow() -> impl IntoView {
             />
             <Console/>
             <div class="console-tools">
-                {move || is_open.get().then(|| open_tools(page))}
+                {move || is_open.get().then(|| open_tools(cx))}
                 <button
                     type="button"
                     id="terminal-toggle"
@@ -114,13 +116,13 @@ pub fn TerminalRow() -> impl IntoView {
 }
 
 /// Renders the buttons that only the open terminal has.
-fn open_tools(page: Page) -> impl IntoView {
-    let size = page.layout.terminal;
+fn open_tools(cx: LayoutContext) -> impl IntoView {
+    let size = cx.layout.terminal;
     let is_full = move || size.get() == TerminalSize::Full;
-    let shows_activity = move || page.layout.shows_activity.get();
+    let shows_activity = move || cx.layout.shows_activity.get();
     let toggle_activity = move |_| match untrack(shows_activity) {
-        true => page.layout.panel.set(LayoutPanel::Terminal),
-        false => page.layout.panel.set(LayoutPanel::Activity),
+        true => cx.layout.panel.set(LayoutPanel::Terminal),
+        false => cx.layout.panel.set(LayoutPanel::Activity),
     };
     view! {
         <button
@@ -146,8 +148,8 @@ fn open_tools(page: Page) -> impl IntoView {
 }
 
 /// Opens the terminal when a command fails, or when a program waits for input.
-fn open_when_needed(page: Page) {
-    let store = page.store;
+fn open_when_needed(cx: LayoutContext) {
+    let store = cx.store;
     let last_error = memo(move || {
         store.lines.with(|lines| {
             let mut output = lines.iter().rev().take_while(|it| it.1.kind != LineKind::Prompt);
@@ -163,17 +165,17 @@ fn open_when_needed(page: Page) {
         let is_led =
             untrack(|| store.mode.has_lesson() || !store.tutorial.blocks.with(Vec::is_empty));
         if (last_error.get().is_some() || waits.get()) && !is_led {
-            page.layout.open_terminal();
+            cx.layout.open_terminal();
         }
     });
 }
 
 /// Makes Ctrl+` focus the terminal from anywhere, on any keyboard layout.
-fn listen_for_key(page: Page) {
+fn listen_for_key(cx: LayoutContext) {
     crate::dom::listen("keydown", move |event: web_sys::KeyboardEvent| {
         if event.ctrl_key() && event.code() == "Backquote" {
             event.prevent_default();
-            page.layout.focus_terminal();
+            cx.layout.focus_terminal();
         }
     });
 }

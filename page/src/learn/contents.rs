@@ -2,8 +2,8 @@
 
 use leptos::prelude::*;
 
+use super::LearnContext;
 use super::{entries, next_on, open_lesson};
-use crate::page::Page;
 use crate::player::label;
 use orrery_i18n::course;
 use orrery_view::course::Path;
@@ -15,23 +15,23 @@ use orrery_view::player::Outcome;
 const IN_MASTER: [&str; 5] = ["etcd", "apiserver", "scheduler", "controllers", "cloud"];
 const IN_WORKER: [&str; 6] = ["kubelet", "runtime", "network", "proxy", "workloads", "addons"];
 
-pub fn contents(page: Page, path: Path) -> AnyView {
+pub fn contents(cx: LearnContext, path: Path) -> AnyView {
     if path == Path::Cluster {
-        return diagram(page);
+        return diagram(cx);
     }
-    let all = entries(page, path.prefix());
+    let all = entries(cx, path.prefix());
     let is_numbered = path != Path::ExamPractice;
-    let next = next_on(page, &all).filter(|_| is_numbered).map(|(at, _)| all[at].id.as_str());
-    let groups = groups(page, next, &|id| id.starts_with(path.prefix()));
+    let next = next_on(cx, &all).filter(|_| is_numbered).map(|(at, _)| all[at].id.as_str());
+    let groups = groups(cx, next, &|id| id.starts_with(path.prefix()));
     view! { <div class="learn__list" class:learn__list--numbered=is_numbered>{groups}</div> }
         .into_any()
 }
 
 /// Renders each lesson in the component that it explains, and the narrated lessons below.
-fn diagram(page: Page) -> AnyView {
-    let lang = page.lang.get();
+fn diagram(cx: LearnContext) -> AnyView {
+    let lang = cx.lang.get();
     let parts = |is_wanted: fn(&str) -> bool| {
-        groups(page, None, &|id| id.strip_prefix(COURSE).is_some_and(is_wanted))
+        groups(cx, None, &|id| id.strip_prefix(COURSE).is_some_and(is_wanted))
     };
     view! {
         <div class="learn__diagram">
@@ -48,45 +48,45 @@ fn diagram(page: Page) -> AnyView {
         </div>
         <div class="learn__list learn__list--further">
             <h2>{course::LEARN_FURTHER[lang]}</h2>
-            {groups(page, None, &|id| Path::of_group(id).is_none())}
+            {groups(cx, None, &|id| Path::of_group(id).is_none())}
         </div>
     }
     .into_any()
 }
 
 /// Renders the groups that `is_wanted` selects by their ID, and marks the lesson `next`.
-fn groups(page: Page, next: Option<&str>, is_wanted: &dyn Fn(&str) -> bool) -> Vec<AnyView> {
-    let progress = page.learn.progress.get();
+fn groups(cx: LearnContext, next: Option<&str>, is_wanted: &dyn Fn(&str) -> bool) -> Vec<AnyView> {
+    let progress = cx.learn.progress.get();
     let group = |group: &ExampleGroup| {
         let lessons = group.examples.iter().filter(|entry| entry.file.ends_with(SCRIPT));
-        let lang = page.lang.get();
+        let lang = cx.lang.get();
         let state = |outcome: Outcome| match outcome {
             Outcome::Solved => ("learn__link--solved", course::OUTCOME_SOLVED[lang]),
             Outcome::Shown => ("learn__link--shown", course::OUTCOME_SHOWN[lang]),
         };
         let link = |it: &ExampleView| {
-            link(page, it, progress.outcome_of(it).map(state), next == Some(&it.id))
+            link(cx, it, progress.outcome_of(it).map(state), next == Some(&it.id))
         };
         let links: Vec<AnyView> = lessons.map(link).collect();
         let id = group.id.to_string();
-        let title = group.title[page.lang.get()].to_string();
+        let title = group.title[cx.lang.get()].to_string();
         (!links.is_empty()).then(|| {
             view! { <div class="learn__group" data-group=id><h3>{title}</h3><ul>{links}</ul></div> }.into_any()
         })
     };
-    page.store
+    cx.store
         .examples
         .with(|all| all.iter().filter(|it| is_wanted(it.id)).filter_map(group).collect())
 }
 
 /// Renders a list item that opens a lesson. `state` is the class and the text of its mark.
 pub fn link(
-    page: Page,
+    cx: LearnContext,
     entry: &ExampleView,
     state: Option<(&str, &'static str)>,
     is_next: bool,
 ) -> AnyView {
-    let lang = page.lang.get();
+    let lang = cx.lang.get();
     let name = entry.id.clone();
     let (class, state) = state.unwrap_or_default();
     let class = format!("learn__link {class}");
@@ -94,7 +94,7 @@ pub fn link(
     let href = format!("?lang={}#example={name}", lang.tag());
     let open = move |event: web_sys::MouseEvent| {
         event.prevent_default();
-        open_lesson(page, &name);
+        open_lesson(cx, &name);
     };
     let terms = entry.terms[lang].to_string();
     let below = match terms.is_empty() {

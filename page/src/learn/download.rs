@@ -5,10 +5,10 @@
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 
+use super::LearnContext;
 use super::{LearnState, entries};
 use crate::derived::memo;
 use crate::engine;
-use crate::page::Page;
 use orrery_protocol::teaching::{FROZEN_FILE, frozen_copies};
 use orrery_ui_model::intent::Intent;
 use orrery_view::editor::ExampleView;
@@ -83,25 +83,25 @@ impl LearnState {
 }
 
 /// Translates an open lesson of the library that has only the other language.
-pub fn follow_language(page: Page) {
+pub fn follow_language(cx: LearnContext) {
     let only_title = memo(move || {
-        let lesson = page.store.lesson.get().filter(|it| it.total > 0)?;
+        let lesson = cx.store.lesson.get().filter(|it| it.total > 0)?;
         (lesson.title[0] == lesson.title[1]).then(|| lesson.title[0].clone())
     });
     Effect::new(move || {
-        let (lang, Some(title)) = (page.lang.get(), only_title.get()) else { return };
+        let (lang, Some(title)) = (cx.lang.get(), only_title.get()) else { return };
         let is_open = |entry: &ExampleView| {
             entry.file.ends_with(SCRIPT) && entry.title.iter().any(|it| *it == title)
         };
-        let open = entries(page, "").into_iter().find(is_open);
+        let open = entries(cx, "").into_iter().find(is_open);
         let Some(entry) = open.filter(|entry| entry.title[lang] != title) else {
             return;
         };
         let files = files_of(&entry.id, &LANGUAGES);
         spawn_local(async move {
-            page.learn.download_lesson(&files).await;
-            let script = page.learn.lesson_script(&files);
-            script.into_iter().for_each(|script| page.send(Intent::Translate(script)));
+            cx.learn.download_lesson(&files).await;
+            let script = cx.learn.lesson_script(&files);
+            script.into_iter().for_each(|script| cx.send(Intent::Translate(script)));
         });
     });
 }

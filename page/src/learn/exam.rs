@@ -2,11 +2,11 @@
 
 use leptos::prelude::*;
 
+use super::LearnContext;
 use super::contents::link;
 use super::entries;
 use super::exam_work::finish_exam;
 use crate::derived::memo;
-use crate::page::Page;
 use crate::player::button;
 use crate::widgets::{Button, Modal};
 use orrery_i18n::{course, exam as texts};
@@ -15,13 +15,13 @@ use orrery_view::exam::Style;
 use orrery_view::library::CHALLENGES;
 use orrery_view::progress::Exam;
 
-pub fn exam(page: Page) -> AnyView {
-    let lang = page.lang.get();
-    if let Some(exam) = page.learn.exam.running.get() {
-        return running(page, exam);
+pub fn exam(cx: LearnContext) -> AnyView {
+    let lang = cx.lang.get();
+    if let Some(exam) = cx.learn.exam.running.get() {
+        return running(cx, exam);
     }
-    let start = move |text, style| button(text, true, move || page.learn.start_exam(style));
-    let buttons = (!entries(page, CHALLENGES).is_empty()).then(|| {
+    let start = move |text, style| button(text, true, move || cx.learn.start_exam(style));
+    let buttons = (!entries(cx, CHALLENGES).is_empty()).then(|| {
         vec![
             start(course::EXAM_START_CKA[lang], Style::Cka),
             start(course::EXAM_START_CKAD[lang], Style::Ckad),
@@ -30,15 +30,15 @@ pub fn exam(page: Page) -> AnyView {
     view! { <h3>{course::EXAM[lang]}</h3><p>{course::EXAM_RULES[lang]}</p>{buttons} }.into_any()
 }
 
-fn running(page: Page, exam: Exam) -> AnyView {
-    let lang = page.lang.get();
-    let challenges = entries(page, CHALLENGES);
+fn running(cx: LearnContext, exam: Exam) -> AnyView {
+    let lang = cx.lang.get();
+    let challenges = entries(cx, CHALLENGES);
     let names = exam.names();
     // A memo, so that a save rebuilds neither the list nor the question.
     let tasks = memo(move || {
         let tasks = exam.tasks.iter().filter_map(|(name, is_solved)| {
             let entry = challenges.iter().find(|entry| entry.id == *name)?;
-            let has_attempt = page.sessions.entry(&attempt_id(&names, name)).is_some();
+            let has_attempt = cx.sessions.entry(&attempt_id(&names, name)).is_some();
             Some((entry.clone(), *is_solved || has_attempt))
         });
         tasks.collect::<Vec<_>>()
@@ -48,11 +48,11 @@ fn running(page: Page, exam: Exam) -> AnyView {
     let links = move || {
         let links = tasks.get().into_iter().map(|(entry, is_opened)| {
             let state = is_opened.then_some(("learn__link--opened", texts::OPENED[lang]));
-            link(page, &entry, state, false)
+            link(cx, &entry, state, false)
         });
         links.collect::<Vec<AnyView>>()
     };
-    let minutes = move || exam.ends.saturating_sub(page.learn.now.get()).div_ceil(60_000);
+    let minutes = move || exam.ends.saturating_sub(cx.learn.now.get()).div_ceil(60_000);
     let is_asking = RwSignal::new(false);
     let question = move || {
         is_asking.get().then(|| {
@@ -64,7 +64,7 @@ fn running(page: Page, exam: Exam) -> AnyView {
                     <p>{move || texts::finish_warning(minutes(), all - opened()).text(lang)}</p>
                     <div class="dialog__foot">
                         {button(texts::GO_ON[lang], false, move || is_asking.set(false))}
-                        {button(texts::FINISH[lang], true, move || finish_exam(page))}
+                        {button(texts::FINISH[lang], true, move || finish_exam(cx))}
                     </div>
                 </Modal>
             }

@@ -2,12 +2,12 @@
 
 use leptos::prelude::*;
 
+use super::LearnContext;
 use super::contents::link;
 use super::exam_work::{TaskResult, grade_exam};
 use super::{entries, open_document};
 use crate::derived::memo;
 use crate::icons::Icon;
-use crate::page::Page;
 use crate::player::{button, label, quoted_prose};
 use orrery_i18n::player::TRY_AGAIN;
 use orrery_i18n::{Lang, course, exam as texts, teaching};
@@ -18,34 +18,34 @@ use orrery_view::grading::{GradedTask, TaskState};
 use orrery_view::player::CheckView;
 
 /// Renders the result while the last exam is over.
-pub fn exam_result(page: Page) -> AnyView {
-    let state = page.learn.exam;
+pub fn exam_result(cx: LearnContext) -> AnyView {
+    let state = cx.learn.exam;
     let ended = memo(move || {
-        let is_over = state.running.with(Option::is_none) && page.workspace.is_started();
-        page.learn.progress.with(|it| Some(it.exam.as_ref().filter(|_| is_over)?.tasks.len()))
+        let is_over = state.running.with(Option::is_none) && cx.workspace.is_started();
+        cx.learn.progress.with(|it| Some(it.exam.as_ref().filter(|_| is_over)?.tasks.len()))
     });
     // Time may have run out while the page was closed.
     Effect::new(move || {
-        let exam = page.learn.progress.with(|it| it.exam.clone());
+        let exam = cx.learn.progress.with(|it| it.exam.clone());
         let tasks = exam.map(|exam| exam.names()).unwrap_or_default();
         let has_attempts =
-            tasks.iter().any(|task| page.sessions.entry(&attempt_id(&tasks, task)).is_some());
+            tasks.iter().any(|task| cx.sessions.entry(&attempt_id(&tasks, task)).is_some());
         let is_graded = state.work.with(|work| work.is_graded);
         let is_due = state.results.with(Option::is_none) && has_attempts && !is_graded;
         if ended.get().is_some() && is_due {
-            untrack(|| grade_exam(page));
+            untrack(|| grade_exam(cx));
         }
     });
     let section = move |count: usize| {
-        let lang = page.lang.get();
+        let lang = cx.lang.get();
         let body = move || match state.results.get() {
-            None => button(texts::SHOW_RESULT[lang], false, move || grade_exam(page)),
+            None => button(texts::SHOW_RESULT[lang], false, move || grade_exam(cx)),
             Some(results) if results.len() < count => view! {
                 <label for="exam-grading">{texts::grading(results.len(), count).text(lang)}</label>
                 <progress id="exam-grading" max=count value=results.len()></progress>
             }
             .into_any(),
-            Some(results) => graded(page, &results, lang),
+            Some(results) => graded(cx, &results, lang),
         };
         view! {
             <section class="exam" aria-labelledby="exam-result">
@@ -57,9 +57,9 @@ pub fn exam_result(page: Page) -> AnyView {
     (move || ended.get().map(section)).into_any()
 }
 
-fn graded(page: Page, results: &[TaskResult], lang: Lang) -> AnyView {
-    let library = entries(page, "");
-    let work = untrack(|| page.learn.exam.work.get());
+fn graded(cx: LearnContext, results: &[TaskResult], lang: Lang) -> AnyView {
+    let library = entries(cx, "");
+    let work = untrack(|| cx.learn.exam.work.get());
     let entry = |name: &str| library.iter().find(|entry| entry.id == name);
     let domain = |result: &TaskResult| work.style?.domain_of(entry(&result.name)?);
     let credit = |it: &TaskResult| (domain(it), it.grade.as_ref().map_or(0, |grade| grade.percent));
@@ -71,10 +71,10 @@ fn graded(page: Page, results: &[TaskResult], lang: Lang) -> AnyView {
         _ if is_whole => texts::failed(percent, PASS_PERCENT),
         _ => texts::incomplete(percent),
     };
-    let retry = (!is_whole).then(|| button(TRY_AGAIN[lang], false, move || grade_exam(page)));
+    let retry = (!is_whole).then(|| button(TRY_AGAIN[lang], false, move || grade_exam(cx)));
     let tasks = results.iter().filter_map(|result| {
         let own = entry(&result.name)?;
-        Some(task(page, result, own, domain(result), entry(&own.review)))
+        Some(task(cx, result, own, domain(result), entry(&own.review)))
     });
     view! {
         <div class="exam__summary">
@@ -102,13 +102,13 @@ fn domains(style: Style, credits: &[(Option<Domain>, u8)], lang: Lang) -> AnyVie
 
 /// Renders a task's title and credit, which unfold to its checks and a solution.
 fn task(
-    page: Page,
+    cx: LearnContext,
     result: &TaskResult,
     entry: &ExampleView,
     domain: Option<Domain>,
     review: Option<&ExampleView>,
 ) -> AnyView {
-    let lang = page.lang.get_untracked();
+    let lang = cx.lang.get_untracked();
     let grade = result.grade.as_ref().ok();
     let is_solved = grade.is_some_and(|it| it.state == TaskState::Solved);
     let credit = match grade {
@@ -120,10 +120,10 @@ fn task(
     let error = result.grade.as_ref().err().map(|it| teaching::grade_error(it, lang));
     let found = grade.map_or(&[][..], |it| &it.checks);
     let open = result.attempt.clone().map(|attempt| {
-        button(texts::OPEN_ATTEMPT[lang], false, move || open_document(page, attempt.clone()))
+        button(texts::OPEN_ATTEMPT[lang], false, move || open_document(cx, attempt.clone()))
     });
     let review = review.filter(|_| !is_solved).map(|lesson| {
-        view! { <h3>{texts::REVIEW[lang]}</h3><ul>{link(page, lesson, None, false)}</ul> }
+        view! { <h3>{texts::REVIEW[lang]}</h3><ul>{link(cx, lesson, None, false)}</ul> }
     });
     view! {
         <details class="exam__task" class:exam__task--solved=is_solved>

@@ -8,10 +8,10 @@ use std::time::Duration;
 use leptos::prelude::*;
 use smol_str::SmolStr;
 
+use super::LearnContext;
 use super::LearnState;
 use crate::derived::memo;
 use crate::dom;
-use crate::page::Page;
 use crate::storage::{DEVICE, EXAM};
 use crate::teaching::background::Background;
 use crate::toasts::ToastAction;
@@ -122,48 +122,48 @@ impl LearnState {
 
 /// Returns the entry for a session that has just opened. A link or a file that was made from a
 /// task of the running exam joins the attempt at that task.
-pub fn as_exam_attempt(page: Page, entry: Entry) -> Entry {
+pub fn as_exam_attempt(cx: LearnContext, entry: Entry) -> Entry {
     let is_new = entry.lesson.is_empty();
-    let task = page.store.interactive.get().filter(|it| it.is_exam && it.learner.is_empty());
-    let attempt = task.filter(|_| is_new).and_then(|it| page.learn.exam.attempt(&it.id));
+    let task = cx.store.interactive.get().filter(|it| it.is_exam && it.learner.is_empty());
+    let attempt = task.filter(|_| is_new).and_then(|it| cx.learn.exam.attempt(&it.id));
     attempt.unwrap_or(entry)
 }
 
-pub(super) fn finish_exam(page: Page) {
-    page.workspace.get_untracked().and_then(|it| it.store());
-    if let Some(exam) = page.learn.running_exam() {
-        let ends = page.learn.now.get_untracked();
-        page.learn.update_progress(|progress| progress.exam = Some(Exam { ends, ..exam }));
+pub(super) fn finish_exam(cx: LearnContext) {
+    cx.workspace.get_untracked().and_then(|it| it.store());
+    if let Some(exam) = cx.learn.running_exam() {
+        let ends = cx.learn.now.get_untracked();
+        cx.learn.update_progress(|progress| progress.exam = Some(Exam { ends, ..exam }));
     }
-    grade_exam(page);
+    grade_exam(cx);
     dom::focus_soon("exam-result");
 }
 
 /// Keeps the player in step with the exam, and announces the end of its time.
-pub(super) fn follow_exam(page: Page) {
-    let state = page.learn.exam;
+pub(super) fn follow_exam(cx: LearnContext) {
+    let state = cx.learn.exam;
     let wanted = memo(move || {
-        let lesson = page.store.interactive.get().filter(|it| it.total > 0)?;
-        let workspace = page.workspace.get().filter(|it| !it.is_in_transition())?;
+        let lesson = cx.store.interactive.get().filter(|it| it.total > 0)?;
+        let workspace = cx.workspace.get().filter(|it| !it.is_in_transition())?;
         // A challenge that was begun outside the exam stays practice.
         let is_task = workspace.entry.with(|it| it.lesson == lesson.id && state.counts(it));
         Some(is_task).filter(|is_task| *is_task != lesson.is_exam)
     });
     Effect::new(move || {
         if let Some(is_exam) = wanted.get() {
-            untrack(|| page.send(Intent::Player(PlayerAction::SetExam(is_exam))));
+            untrack(|| cx.send(Intent::Player(PlayerAction::SetExam(is_exam))));
         }
     });
     let tick = move || {
         if state.running.with_untracked(Option::is_none) {
             return;
         }
-        page.learn.now.set(dom::unix_ms());
+        cx.learn.now.set(dom::unix_ms());
         if state.running.with_untracked(Option::is_none) {
-            grade_exam(page);
-            let show = Arc::new(move || page.learn.show_path(Path::ExamPractice));
+            grade_exam(cx);
+            let show = Arc::new(move || cx.learn.show_path(Path::ExamPractice));
             let show: ToastAction = (&texts::SHOW_RESULT, show);
-            page.toasts.offer(texts::TIME_IS_UP[page.lang.get_untracked()], Some(show));
+            cx.toasts.offer(texts::TIME_IS_UP[cx.lang.get_untracked()], Some(show));
         }
     };
     let timer = set_interval_with_handle(tick, Duration::from_secs(5));
@@ -171,10 +171,10 @@ pub(super) fn follow_exam(page: Page) {
 }
 
 /// Replays the attempts of the exam that has ended, and notes the solved tasks in the progress.
-pub(super) fn grade_exam(page: Page) {
-    let state = page.learn.exam;
-    let is_over = page.learn.running_exam().is_none();
-    let exam = page.learn.progress.with_untracked(|it| it.exam.clone());
+pub(super) fn grade_exam(cx: LearnContext) {
+    let state = cx.learn.exam;
+    let is_over = cx.learn.running_exam().is_none();
+    let exam = cx.learn.progress.with_untracked(|it| it.exam.clone());
     let Some(exam) = exam.filter(|_| is_over) else { return };
     // Another tab may have started the exam, and chosen its style.
     state.update_work(&exam, |_| ());
@@ -184,19 +184,19 @@ pub(super) fn grade_exam(page: Page) {
     let is_current = move || state.run.try_get_value() == Some(run);
     leptos::task::spawn_local(async move {
         let mut background = Background::new(is_current);
-        page.sessions.sync().await;
+        cx.sessions.sync().await;
         for (name, was_solved) in exam.tasks.clone() {
             let id = attempt_id(&exam.names(), &name);
-            let attempt = page.sessions.read(&id).await.map(|session| session.document);
+            let attempt = cx.sessions.read(&id).await.map(|session| session.document);
             // An attempt that cannot be read gets an error, not "Not opened".
-            let unread = untrack(|| page.sessions.entry(&id)).map(|_| String::new());
+            let unread = untrack(|| cx.sessions.entry(&id)).map(|_| String::new());
             let attempt = attempt.or(unread);
-            let result = grade_task(page, &mut background, name, attempt, was_solved).await;
+            let result = grade_task(cx, &mut background, name, attempt, was_solved).await;
             if !is_current() {
                 return;
             }
             if result.grade.as_ref().is_ok_and(|it| it.state == TaskState::Solved) {
-                page.learn.update_progress(|progress| note_solved(progress, &result.name));
+                cx.learn.update_progress(|progress| note_solved(progress, &result.name));
             }
             state.results.update(|results| results.get_or_insert_default().push(result));
         }
@@ -207,18 +207,18 @@ pub(super) fn grade_exam(page: Page) {
 }
 
 async fn grade_task(
-    page: Page,
+    cx: LearnContext,
     background: &mut Background,
     name: SmolStr,
     attempt: Option<String>,
     was_solved: bool,
 ) -> TaskResult {
-    let script = page.learn.library_script(&name).await.unwrap_or_default();
+    let script = cx.learn.library_script(&name).await.unwrap_or_default();
     let task = background.describe(script.clone()).await.ok().and_then(|mut it| it.tasks.pop());
     let grade = match attempt.clone() {
         Some(text) => {
             // The exam may have begun in a version whose challenge was different.
-            let frozen = page.learn.frozen_scripts(&name).await;
+            let frozen = cx.learn.frozen_scripts(&name).await;
             let hand_in = HandIn { source: name.to_string(), text };
             let row = background.grade(script, frozen, hand_in).await;
             let grade = row.and_then(|row| row.grades?.pop().ok_or(GradeError::NoTasks));

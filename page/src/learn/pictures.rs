@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 
-use crate::page::Page;
+use super::LearnContext;
 use orrery_view::course::Path;
 
 /// The left edges of three pods in a row.
@@ -10,8 +10,8 @@ const COLUMNS: [i32; 3] = [8, 112, 216];
 const POD_NAMES: [&str; 3] = ["shop-4dq7x", "shop-x7k2p", "shop-8vpjb"];
 
 /// Renders the picture of a lesson's group.
-pub fn of_lesson(page: Page, name: &str) -> AnyView {
-    let found = page.store.examples.with(|groups| {
+pub fn of_lesson(cx: LearnContext, name: &str) -> AnyView {
+    let found = cx.store.examples.with(|groups| {
         let position = |group: &orrery_view::editor::ExampleGroup| {
             Some((group.id, group.examples.iter().position(|it| it.id == name)?))
         };

@@ -5,10 +5,10 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 
+use super::LearnContext;
 use super::exam_work::{ExamState, follow_exam};
 use crate::derived::memo;
 use crate::dom::{self, get};
-use crate::page::Page;
 use crate::storage::{DEVICE, web};
 use crate::toasts::ToastState;
 use crate::url::UrlParams;
@@ -105,27 +105,27 @@ impl LearnState {
 }
 
 /// Records the outcome of each of the library's lessons.
-pub fn follow_player(page: Page) {
+pub fn follow_player(cx: LearnContext) {
     let state = memo(move || {
         // A hand-in is someone else's work, and an exam keeps its own attempts.
-        let view = page.store.interactive.get().filter(|it| it.learner.is_empty() && !it.is_exam);
+        let view = cx.store.interactive.get().filter(|it| it.learner.is_empty() && !it.is_exam);
         let view = view.filter(|view| !view.id.is_empty() && view.total > 0)?;
         Some((view.id.clone(), view.outcome, view.current, view.step.phase))
     });
     Effect::new(move || {
         let Some((name, outcome, ..)) = state.get() else { return };
         // A link to someone else's attempt is no progress until this learner acts.
-        if page.workspace.change_count.get_untracked() == 0 {
+        if cx.workspace.change_count.get_untracked() == 0 {
             return;
         }
         let Some(outcome) = outcome else { return };
-        page.learn.update_progress(|progress| progress.note(&name, outcome));
+        cx.learn.update_progress(|progress| progress.note(&name, outcome));
     });
     // After Clear all in another tab, this one must not store the old progress again.
     dom::listen("storage", move |event: web_sys::Event| {
         if get(&event, "key") == web::key(PROGRESS) && get(&event, "newValue").is_null() {
-            page.learn.progress.set(Progress::default());
+            cx.learn.progress.set(Progress::default());
         }
     });
-    follow_exam(page);
+    follow_exam(cx);
 }

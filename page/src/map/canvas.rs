@@ -3,11 +3,11 @@
 use leptos::html;
 use leptos::prelude::*;
 
+use super::MapContext;
 use super::scene::{Scene, pods_on};
 use super::{keyboard, legend, motion, node, plane};
 use crate::derived::distinct;
 use crate::dom;
-use crate::page::Page;
 use crate::store::{ViewStore, set_if_changed};
 use crate::text::t;
 use orrery_i18n::{cluster, map as texts};
@@ -15,14 +15,14 @@ use orrery_view::map::Form;
 use orrery_view::map::floor::{Detail, NAMED_MAX};
 use orrery_view::pod::PodView;
 
-pub(super) fn canvas(page: Page, is_still: bool) -> AnyView {
-    let store = page.store;
+pub(super) fn canvas(cx: MapContext, is_still: bool) -> AnyView {
+    let store = cx.store;
     let viewport: NodeRef<html::Div> = NodeRef::new();
     let size = RwSignal::new(dom::window_size());
     dom::on_resize(viewport, move |width, height| set_if_changed(size, (width, height)));
     let scene = Scene::new(store, size, is_still);
     if !is_still {
-        keyboard::keep_tab_stop(page, scene);
+        keyboard::keep_tab_stop(cx, scene);
     }
     let class = move || {
         let nodes = scene.nodes.with(Vec::len);
@@ -47,18 +47,18 @@ pub(super) fn canvas(page: Page, is_still: bool) -> AnyView {
     };
     let title = move || {
         cluster::map_title(store.masters.len(), store.workers.len(), store.pods.len())
-            .text(page.lang.get())
+            .text(cx.lang.get())
     };
     let invitation = move || {
         let is_shown = !is_still
             && scene.is_empty.get()
             && !store.mode.has_lesson()
             && store.workers.len() > 1;
-        is_shown.then(|| texts::NO_PODS_YET[page.lang.get()])
+        is_shown.then(|| texts::NO_PODS_YET[cx.lang.get()])
     };
     let hidden = distinct(move || hidden_pods(store, scene));
     let hidden =
-        move || (hidden.get() > 0).then(|| texts::hidden_pods(hidden.get()).text(page.lang.get()));
+        move || (hidden.get() > 0).then(|| texts::hidden_pods(hidden.get()).text(cx.lang.get()));
     view! {
         <div
             class="map-view__port"
@@ -66,20 +66,20 @@ pub(super) fn canvas(page: Page, is_still: bool) -> AnyView {
             role="graphics-document"
             aria-roledescription=t(&cluster::CLUSTER_MAP)
             aria-label=title
-            on:keydown=move |event| keyboard::handle(page, &event)
+            on:keydown=move |event| keyboard::handle(cx, &event)
         >
             <div class=class style=style>
-                {plane::plane(page, scene)}
+                {plane::plane(cx, scene)}
                 <div class="map__workers">
                     <For
                         each=move || scene.nodes.get()
                         key=|name| name.clone()
-                        children=move |name| node::node(page, scene, name)
+                        children=move |name| node::node(cx, scene, name)
                     />
                     <p class="map__invitation">{invitation}</p>
                 </div>
-                {(!is_still).then(|| legend::legend(page, scene))}
-                {(!is_still).then(|| motion::motion(page, scene, size))}
+                {(!is_still).then(|| legend::legend(cx, scene))}
+                {(!is_still).then(|| motion::motion(cx, scene, size))}
                 <p class="map__hidden">{hidden}</p>
             </div>
         </div>

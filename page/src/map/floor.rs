@@ -4,9 +4,9 @@ use leptos::html;
 use leptos::prelude::*;
 use orrery_view::subject::Subject;
 
+use super::MapContext;
 use crate::derived::{distinct, memo};
 use crate::dom;
-use crate::page::Page;
 use crate::pod_card::{KubeletProbe, PodCard};
 use crate::store::set_if_changed;
 use orrery_view::geometry::Rect;
@@ -18,7 +18,7 @@ use orrery_view::pod_card::CardSize;
 use orrery_view::stored::shorten;
 
 pub(super) fn floor(
-    page: Page,
+    cx: MapContext,
     pods: Memo<Vec<PodId>>,
     count: Signal<usize>,
     detail: Signal<Detail>,
@@ -52,9 +52,9 @@ pub(super) fn floor(
             <For
                 each=from_left
                 key=|seat| seat.clone()
-                children=move |(at, id)| seat(page, &id, at, floor, size, detail)
+                children=move |(at, id)| seat(cx, &id, at, floor, size, detail)
             />
-            {footprints(page, seats, floor)}
+            {footprints(cx, seats, floor)}
             {probe}
         </div>
     }
@@ -62,14 +62,18 @@ pub(super) fn floor(
 }
 
 /// Marks the empty seats of the pods that the story is about.
-fn footprints(page: Page, seats: Memo<Vec<Option<PodId>>>, floor: ReadSignal<Floor>) -> AnyView {
+fn footprints(
+    cx: MapContext,
+    seats: Memo<Vec<Option<PodId>>>,
+    floor: ReadSignal<Floor>,
+) -> AnyView {
     const FOOTPRINT: &str =
         r#"<path d="M50 100L96 76 50 52 4 76z"/><path d="M43 70l14 12m0-12L43 82"/>"#;
     // The last pod of each seat.
     let occupants = Memo::new(move |before: Option<&Vec<Option<(Subject, String)>>>| {
         let occupant = |(at, id): (usize, &Option<PodId>)| match id {
             Some(id) => {
-                let cell = page.store.pods.cell(id)?;
+                let cell = cx.store.pods.cell(id)?;
                 Some(cell.with_untracked(|pod| (pod.subject(), pod.short_name().to_owned())))
             }
             None => before?.get(at)?.clone(),
@@ -80,12 +84,12 @@ fn footprints(page: Page, seats: Memo<Vec<Option<PodId>>>, floor: ReadSignal<Flo
         let all = occupants.get().into_iter().zip(seats.get()).enumerate();
         let empty = all.filter_map(|(at, (last, pod))| Some((at, last.filter(|_| pod.is_none())?)));
         let is_told = |pod: &Subject| {
-            !page.mode.has_lesson() && page.store.step.with(|it| it.changed.contains(pod))
+            !cx.mode.has_lesson() && cx.store.step.with(|it| it.changed.contains(pod))
         };
         // A story that goes back in time takes a pod off its node, too.
         let exists = |pod: &Subject| {
-            page.store.revision.track();
-            page.store.picture.with_value(|it| it.pods.values().any(|it| it.subject() == *pod))
+            cx.store.revision.track();
+            cx.store.picture.with_value(|it| it.pods.values().any(|it| it.subject() == *pod))
         };
         let gone = empty.filter(|(_, (pod, _))| is_told(pod) && !exists(pod));
         gone.map(|(at, (_, name))| (at, name)).collect::<Vec<_>>()
@@ -102,19 +106,19 @@ fn footprints(page: Page, seats: Memo<Vec<Option<PodId>>>, floor: ReadSignal<Flo
 }
 
 fn seat(
-    page: Page,
+    cx: MapContext,
     id: &PodId,
     at: usize,
     floor: ReadSignal<Floor>,
     size: Signal<CardSize>,
     detail: Signal<Detail>,
 ) -> AnyView {
-    let Some(cell) = page.store.pods.cell(id) else { return ().into_any() };
+    let Some(cell) = cx.store.pods.cell(id) else { return ().into_any() };
     let pod = cell.get_untracked();
     let class = dom::classes("map__seat", &[("arriving", pod.look == PodDisplayState::Waiting)]);
     let name = move || match detail.get() {
         Detail::Names if pod.short_name() != pod.name.as_str() => {
-            owner_name(page, &pod.owner.id.name, floor.get())
+            owner_name(cx, &pod.owner.id.name, floor.get())
         }
         _ => pod.short_name().to_owned(),
     };
@@ -128,11 +132,11 @@ fn seat(
 }
 
 /// Returns the part of a workload's name that fits above a pod and tells it from the others.
-fn owner_name(page: Page, name: &str, floor: Floor) -> String {
+fn owner_name(cx: MapContext, name: &str, floor: Floor) -> String {
     if !floor.is_named {
         return name.to_owned();
     }
-    page.store.objects.with_keys(|ids| {
+    cx.store.objects.with_keys(|ids| {
         let workloads = ids.iter().filter(|id| !id.is_system() && id.kind != "ReplicaSet");
         let mut others = workloads.filter(|id| id.keeps_pods()).map(|id| id.name.as_str());
         shorten(name, floor.pitch, &mut others)

@@ -4,10 +4,10 @@ use leptos::prelude::*;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, KeyboardEvent, MouseEvent};
 
+use super::MapContext;
 use super::scene::Scene;
 use crate::dom;
 use crate::keys::{LocalAction, press};
-use crate::page::Page;
 use crate::store::set_if_changed;
 use orrery_ui_model::keys::Area;
 use orrery_view::geometry::roving::{Direction, MapKey};
@@ -15,10 +15,10 @@ use orrery_view::geometry::roving::{Direction, MapKey};
 /// What the arrow keys visit. The objects in etcd have a tab stop and keys of their own.
 const ITEMS: &str = ".map :is(.map__part, .map__chassis, .pod__face), .app .pod__face";
 
-pub fn handle(page: Page, event: &KeyboardEvent) {
+pub fn handle(cx: MapContext, event: &KeyboardEvent) {
     let focused = document().active_element().filter(|it| it.matches(ITEMS) == Ok(true));
     let Some(focused) = focused else { return };
-    press(page, Area::Map, event, |action| match action {
+    press(cx.to(), Area::Map, event, |action| match action {
         LocalAction::Move(direction) => {
             if let Some(next) = neighbor(&focused, direction) {
                 dom::call(&next, "focus", &[]);
@@ -53,21 +53,21 @@ fn neighbor(from: &Element, direction: Direction) -> Option<Element> {
 }
 
 /// Makes the first node the tab stop whenever the last focused item is not on the map.
-pub(super) fn keep_tab_stop(page: Page, scene: Scene) {
+pub(super) fn keep_tab_stop(cx: MapContext, scene: Scene) {
     Effect::new(move || {
-        page.store.pods.track_keys();
-        page.store.focus.track();
-        page.store.wants_system_pods.track();
+        cx.store.pods.track_keys();
+        cx.store.focus.track();
+        cx.store.wants_system_pods.track();
         scene.is_unfolded.track();
         let first = scene.nodes.with(|all| all.first().cloned().map(MapKey::Host));
-        if page.map.focus.get_untracked() == first {
+        if cx.map.focus.get_untracked() == first {
             return;
         }
         request_animation_frame(move || {
-            let key = page.map.focus.get_untracked();
+            let key = cx.map.focus.get_untracked();
             let is_gone = key.is_none_or(|it| document().get_element_by_id(&it.dom_id()).is_none());
             if is_gone && !scene.is_unfolded.is_disposed() {
-                set_if_changed(page.map.focus, first);
+                set_if_changed(cx.map.focus, first);
             }
         });
     });

@@ -7,10 +7,10 @@ use super::scene::Scene;
 use orrery_i18n::narrator;
 use orrery_view::beat::BeatKind;
 
+use super::MapContext;
 use super::part::{glyph, words};
 use super::system_pods::SystemPodsToggle;
 use crate::derived::memo;
-use crate::page::Page;
 use crate::pod_card::cube;
 use crate::store::ViewStore;
 use orrery_i18n::{map as texts, traffic};
@@ -18,13 +18,13 @@ use orrery_view::pod::OwnerSlot;
 use orrery_view::rollout;
 use orrery_view::subject::Part;
 
-pub(super) fn legend(page: Page, scene: Scene) -> AnyView {
-    let lang = page.lang;
+pub(super) fn legend(cx: MapContext, scene: Scene) -> AnyView {
+    let lang = cx.lang;
     let agent = move |part: Part| {
         let name = move || words(part, lang.get()).0;
         view! { <li>{glyph(part.short())}{name}</li> }
     };
-    let colors = memo(move || rollout_colors(page.store));
+    let colors = memo(move || rollout_colors(cx.store));
     let revisions = move || {
         let lang = lang.get();
         if scene.has_story.get() {
@@ -45,7 +45,7 @@ pub(super) fn legend(page: Page, scene: Scene) -> AnyView {
             entry(new, "waiting", texts::NOT_READY[lang]),
         ])
     };
-    let has_workers = move || page.store.workers.len() > 0;
+    let has_workers = move || cx.store.workers.len() > 0;
     view! {
         <div class="map__legend">
             <p class="map__title">

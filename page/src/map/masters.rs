@@ -3,6 +3,7 @@
 use leptos::prelude::*;
 use smol_str::SmolStr;
 
+use super::MapContext;
 use super::part::{Label, disc, is_lit, words};
 use super::scene::{Scene, is_acting, pods_on};
 use super::wire::wire;
@@ -10,7 +11,6 @@ use super::{floor, node};
 use crate::derived::memo;
 use crate::dom;
 use crate::icons::Icon;
-use crate::page::Page;
 use orrery_i18n::{cluster, map as texts};
 use orrery_ui_model::component_status::{PartStatus, Tone};
 use orrery_view::geometry::roving::MapKey;
@@ -24,11 +24,11 @@ use orrery_view::subject::{Location, Part};
 const COLUMNS: [Part; 4] = [Part::Apiserver, Part::Scheduler, Part::Controllers, Part::Etcd];
 
 /// Renders the button that unfolds the masters, and folds them again.
-pub(super) fn marks(page: Page, scene: Scene) -> AnyView {
+pub(super) fn marks(cx: MapContext, scene: Scene) -> AnyView {
     let contents = move || {
-        let lang = page.lang.get();
+        let lang = cx.lang.get();
         let all = scene.masters.get();
-        let cuts = page.store.cuts.get();
+        let cuts = cx.store.cuts.get();
         let leader = working(&all, Part::Etcd);
         let mark = |master: &MasterView| {
             let class = dom::classes("map__mark", &[("unwell", !is_well(master, &all, &cuts))]);
@@ -49,8 +49,7 @@ pub(super) fn marks(page: Page, scene: Scene) -> AnyView {
         }
     };
     let is_unfolded = scene.is_unfolded;
-    let tip =
-        move || (if is_unfolded.get() { texts::FOLD } else { texts::UNFOLD })[page.lang.get()];
+    let tip = move || (if is_unfolded.get() { texts::FOLD } else { texts::UNFOLD })[cx.lang.get()];
     view! {
         <button
             type="button"
@@ -67,40 +66,40 @@ pub(super) fn marks(page: Page, scene: Scene) -> AnyView {
 }
 
 /// Renders the load balancer, and behind it a row for each master.
-pub(super) fn rack(page: Page, scene: Scene) -> AnyView {
+pub(super) fn rack(cx: MapContext, scene: Scene) -> AnyView {
     let label = memo(move || {
-        let backends = page.store.balancer.get().backends;
+        let backends = cx.store.balancer.get().backends;
         let healthy = backends.iter().filter(|(_, is_healthy)| *is_healthy).count();
         Label {
             location: Location::Balancer,
-            name: cluster::BALANCER[page.lang.get()].to_owned(),
+            name: cluster::BALANCER[cx.lang.get()].to_owned(),
             note: format!("{healthy}/{}", backends.len()),
             tone: if healthy == backends.len() { Tone::Plain } else { Tone::Impaired },
         }
     });
     let heading = move |part: Part| {
         let name = move || match part {
-            Part::Controllers => texts::CONTROLLERS_SHORT[page.lang.get()],
-            _ => words(part, page.lang.get()).0,
+            Part::Controllers => texts::CONTROLLERS_SHORT[cx.lang.get()],
+            _ => words(part, cx.lang.get()).0,
         };
         view! { <b>{name}</b> }
     };
     view! {
-        {disc(page, MapKey::Balancer, "balancer", label, is_acting(page, Location::Balancer))}
+        {disc(cx, MapKey::Balancer, "balancer", label, is_acting(cx, Location::Balancer))}
         <div class="map__rack">
             <p class="map__headings" aria-hidden="true">{COLUMNS.map(heading)}</p>
             <For
-                each=move || page.store.masters.keys()
+                each=move || cx.store.masters.keys()
                 key=|name| name.clone()
-                children=move |name| master(page, scene, name)
+                children=move |name| master(cx, scene, name)
             />
         </div>
     }
     .into_any()
 }
 
-fn master(page: Page, scene: Scene, name: SmolStr) -> AnyView {
-    let store = page.store;
+fn master(cx: MapContext, scene: Scene, name: SmolStr) -> AnyView {
+    let store = cx.store;
     let Some(cell) = store.masters.cell(&name) else { return ().into_any() };
     let host = name.clone();
     // Without workers, the masters' pods are drawn in their place.
@@ -109,13 +108,13 @@ fn master(page: Page, scene: Scene, name: SmolStr) -> AnyView {
     let seats = memo(move || pods.with(Vec::len).next_multiple_of(4));
     let component = |part: Part| {
         let cell = cell.clone();
-        let label = memo(move || cell.with(|it| label(page, it, part)));
-        let is_active = is_lit(page, part, is_acting(page, Location::part(&name, part)));
-        disc(page, MapKey::Part(name.clone(), part), part.short(), label, is_active)
+        let label = memo(move || cell.with(|it| label(cx, it, part)));
+        let is_active = is_lit(cx, part, is_acting(cx, Location::part(&name, part)));
+        disc(cx, MapKey::Part(name.clone(), part), part.short(), label, is_active)
     };
     let components = COLUMNS.map(component);
-    let is_called = is_acting(page, Location::part(&name, Part::Apiserver));
-    let host = node::Host::new(page, name.clone(), pods);
+    let is_called = is_acting(cx, Location::part(&name, Part::Apiserver));
+    let host = node::Host::new(cx, name.clone(), pods);
     view! {
         <div
             class=move || host.class("map__master")
@@ -123,18 +122,18 @@ fn master(page: Page, scene: Scene, name: SmolStr) -> AnyView {
             role="group"
             aria-label=move || host.label()
         >
-            {wire(page, scene, Wire::Host(name.clone()), "master", is_called)}
+            {wire(cx, scene, Wire::Host(name.clone()), "master", is_called)}
             {host.chassis()}
             {components}
-            {floor::floor(page, pods, seats.into(), Signal::stored(Detail::Cubes))}
+            {floor::floor(cx, pods, seats.into(), Signal::stored(Detail::Cubes))}
             {host.notes()}
         </div>
     }
     .into_any()
 }
 
-fn label(page: Page, master: &MasterView, part: Part) -> Label {
-    let lang = page.lang.get();
+fn label(cx: MapContext, master: &MasterView, part: Part) -> Label {
+    let lang = cx.lang.get();
     let status = PartStatus::of_master(master, part, lang);
     let note = match &master.etcd {
         Some(etcd) if part == Part::Etcd => {

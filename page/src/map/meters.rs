@@ -2,17 +2,18 @@
 
 use leptos::prelude::*;
 
+use super::MapContext;
+use crate::context::context;
 use crate::derived::memo;
-use crate::page::{Page, page};
 use orrery_i18n::cluster;
 use orrery_view::focus::Part;
 use orrery_view::node::{Bar, WorkerView, bytes_of, cores_of};
 
-pub fn meters(page: Page, worker: ArcRwSignal<WorkerView>) -> AnyView {
+pub fn meters(cx: MapContext, worker: ArcRwSignal<WorkerView>) -> AnyView {
     let worker = Signal::<WorkerView>::from(worker);
     let cpu = memo(move || worker.with(|it| it.cpu.clone()));
     let memory = memo(move || worker.with(|it| it.memory.clone()));
-    let is_cited = move || page.store.focus.with(|it| it.highlights(Part::Meters));
+    let is_cited = move || cx.store.focus.with(|it| it.highlights(Part::Meters));
     view! {
         <div class="bars" class:cited=is_cited>
             <BarLine name="cpu" bar=cpu format_usage=cores_of/>
@@ -31,7 +32,7 @@ pub fn BarLine(
     /// Formats the requested amount and the capacity.
     format_usage: fn(u64, u64) -> String,
 ) -> impl IntoView {
-    let page = page();
+    let cx: MapContext = context();
     let value = move || bar.with(|bar| format_usage(bar.used(), bar.capacity));
     let segments = move || {
         let segments = bar.with(Bar::segments).into_iter();
@@ -45,7 +46,7 @@ pub fn BarLine(
             })
             .collect_view()
     };
-    let tip = move || format!("{name}: {}", cluster::requested(&value()).plain(page.lang.get()));
+    let tip = move || format!("{name}: {}", cluster::requested(&value()).plain(cx.lang.get()));
     view! {
         <span class="bars__name">{name}</span>
         <span class="bars__bar" data-tip=tip>{segments}</span>

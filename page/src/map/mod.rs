@@ -28,12 +28,18 @@ pub use part::glyph;
 pub use still::StillMap;
 
 use super::derived::memo;
-use super::page::page;
 use super::text::t;
+use crate::context::{context, feature_context};
 use orrery_i18n::chrome;
 use orrery_ui_model::intent::Intent;
 use orrery_view::focus::Focus;
 use orrery_view::geometry::roving::MapKey;
+
+feature_context! {
+    MapContext {
+        map: MapState,
+    }
+}
 
 #[derive(Clone, Copy, Default)]
 pub struct MapState {
@@ -43,20 +49,20 @@ pub struct MapState {
 
 #[component]
 pub fn ClusterMap() -> impl IntoView {
-    let page = page();
-    system_pods::provide(page);
-    let is_drawn = move || !page.store.is_large.get() && !page.layout.as_table.get();
-    let asks = memo(move || is_drawn() && page.store.focus.with(Focus::asks_for_cards));
-    page.request_while(asks, Intent::PodCards);
-    on_cleanup(move || page.send(Intent::PodCards(false)));
+    let cx: MapContext = context();
+    system_pods::provide(cx);
+    let is_drawn = move || !cx.store.is_large.get() && !cx.layout.as_table.get();
+    let asks = memo(move || is_drawn() && cx.store.focus.with(Focus::asks_for_cards));
+    cx.request_while(asks, Intent::PodCards);
+    on_cleanup(move || cx.send(Intent::PodCards(false)));
     view! {
         <section class="map-view" aria-label=t(&chrome::PANEL_MAP)>
-            {move || if page.store.is_large.get() {
+            {move || if cx.store.is_large.get() {
                 view! { <overview::LargeMap/> }.into_any()
-            } else if page.layout.as_table.get() {
+            } else if cx.layout.as_table.get() {
                 view! { <table::MapTable/> }.into_any()
             } else {
-                canvas::canvas(page, false)
+                canvas::canvas(cx, false)
             }}
         </section>
     }

@@ -3,9 +3,10 @@
 use leptos::prelude::*;
 use web_sys::MouseEvent;
 
+use super::MapContext;
 use crate::actions::open_context_menu;
+use crate::context::context;
 use crate::icons::Icon;
-use crate::page::page;
 use orrery_i18n::chrome;
 use orrery_view::subject::Subject;
 
@@ -18,12 +19,12 @@ pub fn MoreButton(
     /// The element's `id`, used to restore the focus.
     id: String,
 ) -> impl IntoView {
-    let page = page();
+    let cx: MapContext = context();
     let label = {
         let name = name.clone();
-        move || chrome::actions_of(&name).plain(page.lang.get())
+        move || chrome::actions_of(&name).plain(cx.lang.get())
     };
-    let open = move |event: MouseEvent| open_context_menu(page, &event, &subject, &name);
+    let open = move |event: MouseEvent| open_context_menu(*cx, &event, &subject, &name);
     view! {
         <button type="button" class="pod__more" id=id tabindex="-1" aria-label=label on:click=open>
             <Icon name="more"/>

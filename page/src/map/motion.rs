@@ -7,10 +7,10 @@ use leptos::prelude::*;
 use wasm_bindgen::JsCast;
 use web_sys::Element;
 
+use super::MapContext;
 use super::scene::Scene;
 use crate::derived::memo;
 use crate::dom;
-use crate::page::Page;
 use crate::store::set_if_changed;
 use orrery_view::beat::{Beat, BeatKind, Motion};
 use orrery_view::geometry::{Point, Rect};
@@ -29,8 +29,8 @@ const DIAMOND: &str = r#"<path d="M0-10L10 0 0 10-10 0z"/><circle class="motion_
 const DOT: &str = r#"<circle r="7"/>"#;
 const CROSS: &str = r#"<circle r="9"/><path class="motion__ink" d="M-3.500-3.500l7 7m0-7l-7 7"/>"#;
 
-pub(super) fn motion(page: Page, scene: Scene, size: RwSignal<(f64, f64)>) -> AnyView {
-    let store = page.store;
+pub(super) fn motion(cx: MapContext, scene: Scene, size: RwSignal<(f64, f64)>) -> AnyView {
+    let store = cx.store;
     let layer: NodeRef<html::Div> = NodeRef::new();
     let drawing = RwSignal::new(Drawing::default());
     Effect::new(move || {
@@ -44,7 +44,7 @@ pub(super) fn motion(page: Page, scene: Scene, size: RwSignal<(f64, f64)>) -> An
         store.stored.contents.track();
         store.step.track();
         let nodes = scene.nodes.get();
-        let lang = page.lang.get();
+        let lang = cx.lang.get();
         request_animation_frame(move || {
             let map = layer.try_get_untracked().flatten().and_then(|it| it.parent_element());
             let Some(map) = map else { return };

@@ -3,6 +3,7 @@
 use leptos::prelude::*;
 use smol_str::SmolStr;
 
+use super::MapContext;
 use super::part::{Label, disc, focus_part, is_lit, words};
 use super::scene::{Scene, changed, is_acting, is_selected, pods_on, tab_stop};
 use super::wire::{line, wire};
@@ -10,7 +11,6 @@ use super::{floor, meters};
 use crate::actions::open_context_menu;
 use crate::derived::memo;
 use crate::dom;
-use crate::page::Page;
 use orrery_i18n::cluster;
 use orrery_i18n::focus::EMPTY_NODE;
 use orrery_ui_model::component_status::{PartStatus, Tone};
@@ -28,7 +28,7 @@ const DECK: &str = r#"<path d="M0 100L14 0H86L100 100z"/><path d="M16.7 100L26 0
 /// What a worker and a master have in common.
 #[derive(Clone, Copy)]
 pub(super) struct Host {
-    page: Page,
+    cx: MapContext,
     name: StoredValue<SmolStr>,
     state: Memo<HostState>,
     pods: Memo<Vec<PodId>>,
@@ -37,8 +37,8 @@ pub(super) struct Host {
 }
 
 impl Host {
-    pub(super) fn new(page: Page, name: SmolStr, pods: Memo<Vec<PodId>>) -> Self {
-        let store = page.store;
+    pub(super) fn new(cx: MapContext, name: SmolStr, pods: Memo<Vec<PodId>>) -> Self {
+        let store = cx.store;
         let worker = store.workers.cell(&name);
         let master = store.masters.cell(&name);
         let state = memo(move || match (&worker, &master) {
@@ -46,8 +46,8 @@ impl Host {
             (_, Some(master)) => master.with(HostState::of_master),
             _ => HostState::GONE,
         });
-        let is_changed = changed(page, Subject::node(&name));
-        let is_acting = is_acting(page, Location::part(&name, Part::Host));
+        let is_changed = changed(cx, Subject::node(&name));
+        let is_acting = is_acting(cx, Location::part(&name, Part::Host));
         let has_traced_pod = move || {
             let mut cells = pods.get().into_iter().filter_map(|id| store.pods.cell(&id));
             let changed = store.step.with(|step| step.changed.clone());
@@ -56,8 +56,8 @@ impl Host {
         let is_active = memo(move || {
             is_changed.get() || is_acting.get() || store.mode.has_story() && has_traced_pod()
         });
-        let is_selected = is_selected(page, Subject::node(&name));
-        Self { page, name: StoredValue::new(name), state, pods, is_active, is_selected }
+        let is_selected = is_selected(cx, Subject::node(&name));
+        Self { cx, name: StoredValue::new(name), state, pods, is_active, is_selected }
     }
 
     pub(super) fn class(self, block: &str) -> String {
@@ -75,9 +75,9 @@ impl Host {
 
     /// Returns the accessible name.
     pub(super) fn label(self) -> String {
-        let lang = self.page.lang.get();
+        let lang = self.cx.lang.get();
         let name = self.name.get_value();
-        match self.page.store.workers.cell(&name) {
+        match self.cx.store.workers.cell(&name) {
             Some(it) => {
                 let status = it.with(|it| it.has_node.then(|| it.status()));
                 let status = status.unwrap_or(cluster::UNREGISTERED[lang]);
@@ -89,12 +89,12 @@ impl Host {
     }
 
     pub(super) fn chassis(self) -> AnyView {
-        let Self { page, name, state, pods, .. } = self;
+        let Self { cx, name, state, pods, .. } = self;
         let key = move || MapKey::Host(name.get_value());
         let subject = move || Subject::node(&name.get_value());
-        let open_menu = move |event| open_context_menu(page, &event, &subject(), &name.get_value());
+        let open_menu = move |event| open_context_menu(*cx, &event, &subject(), &name.get_value());
         let condition = move || match state.get().is_unregistered {
-            true => Some(cluster::UNREGISTERED[page.lang.get()]),
+            true => Some(cluster::UNREGISTERED[cx.lang.get()]),
             false => state.get().condition.map(NodeCondition::label),
         };
         view! {
@@ -102,15 +102,15 @@ impl Host {
                 type="button"
                 id=key().dom_id()
                 class="map__chassis"
-                tabindex=tab_stop(page, key())
+                tabindex=tab_stop(cx, key())
                 data-tip=move || self.label()
-                on:focus=move |_| page.map.focus.set(Some(key()))
-                on:click=move |_| page.select(subject())
+                on:focus=move |_| cx.map.focus.set(Some(key()))
+                on:click=move |_| cx.select(subject())
                 on:contextmenu=open_menu
             >
                 <b class="map__hostname"><bdi>{name.get_value().to_string()}</bdi></b>
                 <span class="map__condition">{condition}</span>
-                <b class="map__count">{move || cluster::pods_count(pods.with(Vec::len)).text(page.lang.get())}</b>
+                <b class="map__count">{move || cluster::pods_count(pods.with(Vec::len)).text(cx.lang.get())}</b>
             </button>
         }
         .into_any()
@@ -118,14 +118,14 @@ impl Host {
 
     /// Renders what is unusual about the machine and its pods.
     pub(super) fn notes(self) -> AnyView {
-        let Self { page, name, state, pods, .. } = self;
+        let Self { cx, name, state, pods, .. } = self;
         let notes = memo(move || {
-            let lang = page.lang.get();
+            let lang = cx.lang.get();
             let mut tally = PodTally::default();
-            for cell in pods.get().iter().filter_map(|id| page.store.pods.cell(id)) {
+            for cell in pods.get().iter().filter_map(|id| cx.store.pods.cell(id)) {
                 cell.with(|pod| tally.add(pod));
             }
-            let mut notes = state.get().notes(&name.get_value(), &page.store.cuts.get(), lang);
+            let mut notes = state.get().notes(&name.get_value(), &cx.store.cuts.get(), lang);
             notes.extend(tally.notes(lang));
             notes
         });
@@ -139,11 +139,11 @@ impl Host {
     }
 }
 
-pub(super) fn node(page: Page, scene: Scene, name: SmolStr) -> AnyView {
-    let store = page.store;
+pub(super) fn node(cx: MapContext, scene: Scene, name: SmolStr) -> AnyView {
+    let store = cx.store;
     let listed = name.clone();
     let pods = memo(move || pods_on(store, &listed));
-    let host = Host::new(page, name.clone(), pods);
+    let host = Host::new(cx, name.clone(), pods);
     let cell = move || store.workers.cell(&host.name.get_value());
     let components = memo(move || cell()?.with(|it| it.components.clone()));
     let parts = memo(move || {
@@ -163,14 +163,14 @@ pub(super) fn node(page: Page, scene: Scene, name: SmolStr) -> AnyView {
     });
     let empty_note = move || {
         let is_blank = store.focus.with(Focus::is_limited) && pods.with(Vec::is_empty);
-        is_blank.then(|| EMPTY_NODE[page.lang.get()])
+        is_blank.then(|| EMPTY_NODE[cx.lang.get()])
     };
-    let acts = |part: Part| is_acting(page, Location::part(&name, part));
+    let acts = |part: Part| is_acting(cx, Location::part(&name, part));
     let is_reporting = memo(move || store.step.with(|it| is_reporting(it, &host.name.get_value())));
     let wires = vec![
         line("proxy", acts(Part::Proxy)),
         line("runtime", acts(Part::Runtime)),
-        wire(page, scene, Wire::Host(name.clone()), "node", is_reporting),
+        wire(cx, scene, Wire::Host(name.clone()), "node", is_reporting),
     ];
     view! {
         <div
@@ -186,12 +186,12 @@ pub(super) fn node(page: Page, scene: Scene, name: SmolStr) -> AnyView {
             <div class="map__room">
                 <svg class="map__deck" viewBox="0 0 100 100" preserveAspectRatio="none" aria-hidden="true" inner_html=DECK></svg>
                 <div class="map__agents">{agents}</div>
-                {floor::floor(page, pods, scene.seats.into(), scene.detail.into())}
+                {floor::floor(cx, pods, scene.seats.into(), scene.detail.into())}
                 <p class="map__empty">{empty_note}</p>
                 {host.notes()}
             </div>
             <span class="map__zone">{zone}</span>
-            {move || cell().filter(|_| scene.has_meters.get()).map(|it| meters::meters(page, it))}
+            {move || cell().filter(|_| scene.has_meters.get()).map(|it| meters::meters(cx, it))}
         </div>
     }
     .into_any()
@@ -199,15 +199,15 @@ pub(super) fn node(page: Page, scene: Scene, name: SmolStr) -> AnyView {
 
 /// Returns the name by which a lesson asks for a component.
 fn agent(host: Host, components: Memo<Option<NodeComponents>>, part: Part) -> AnyView {
-    let page = host.page;
+    let cx = host.cx;
     let location = move || Location::Part(host.name.get_value(), part);
     let label = memo(move || {
-        let lang = page.lang.get();
+        let lang = cx.lang.get();
         let (name, role) = words(part, lang);
         let status = components.get().map(|it| PartStatus::of_worker(&it, part, lang));
         let unusual = status.as_ref().filter(|it| it.tone != Tone::Running);
         // Lessons call the runtime by its program's name.
-        let program = status.as_ref().filter(|_| page.mode.has_lesson());
+        let program = status.as_ref().filter(|_| cx.mode.has_lesson());
         Label {
             location: location(),
             name: program.map_or(name, |it| it.name.as_str()).to_owned(),
@@ -215,6 +215,6 @@ fn agent(host: Host, components: Memo<Option<NodeComponents>>, part: Part) -> An
             tone: unusual.map_or(Tone::Running, |it| it.tone),
         }
     });
-    let is_active = is_lit(page, part, is_acting(page, location()));
-    disc(page, MapKey::Part(host.name.get_value(), part), part.short(), label, is_active)
+    let is_active = is_lit(cx, part, is_acting(cx, location()));
+    disc(cx, MapKey::Part(host.name.get_value(), part), part.short(), label, is_active)
 }

@@ -2,12 +2,12 @@
 
 use leptos::prelude::*;
 
+use super::MapContext;
 use super::scene::tab_stop;
 use crate::actions::open_context_menu;
 use crate::close_up::zoom_by_key;
 use crate::derived::memo;
 use crate::dom;
-use crate::page::Page;
 use orrery_i18n::{Lang, map as texts};
 use orrery_ui_model::component_status::Tone;
 use orrery_view::focus;
@@ -51,8 +51,8 @@ pub(super) const fn focus_part(part: Part) -> focus::Part {
 }
 
 /// Returns whether a program `acts` or is highlighted.
-pub(super) fn is_lit(page: Page, part: Part, acts: Memo<bool>) -> Memo<bool> {
-    memo(move || acts.get() || page.store.focus.with(|it| it.highlights(focus_part(part))))
+pub(super) fn is_lit(cx: MapContext, part: Part, acts: Memo<bool>) -> Memo<bool> {
+    memo(move || acts.get() || cx.store.focus.with(|it| it.highlights(focus_part(part))))
 }
 
 /// Renders the symbol `#g-NAME` of the icon sprite.
@@ -66,14 +66,14 @@ pub fn glyph(name: &str) -> AnyView {
 
 /// Renders a disc with the glyph `slug`.
 pub(super) fn disc(
-    page: Page,
+    cx: MapContext,
     key: MapKey,
     slug: &'static str,
     label: Memo<Label>,
     is_active: Memo<bool>,
 ) -> AnyView {
     let subject = move || Subject::Place(label.get().location);
-    let is_selected = memo(move || page.selected.get() == Some(subject()));
+    let is_selected = memo(move || cx.selected.get() == Some(subject()));
     let class = move || {
         let tone = label.with(|it| it.tone.slug());
         let modifiers =
@@ -81,12 +81,12 @@ pub(super) fn disc(
         dom::classes("map__part", &modifiers)
     };
     let open = move |_| match untrack(subject) {
-        Subject::Place(Location::Terminal) => page.layout.focus_terminal(),
-        subject => page.select(subject),
+        Subject::Place(Location::Terminal) => cx.layout.focus_terminal(),
+        subject => cx.select(subject),
     };
     let open_menu = move |event| {
         let subject = untrack(subject);
-        open_context_menu(page, &event, &subject, &subject.label());
+        open_context_menu(*cx, &event, &subject, &subject.label());
     };
     let focused = key.clone();
     view! {
@@ -94,14 +94,14 @@ pub(super) fn disc(
             type="button"
             id=key.dom_id()
             class=class
-            tabindex=tab_stop(page, key)
+            tabindex=tab_stop(cx, key)
             data-part=slug
             data-tip=move || label.with(|it| format!("{}: {}", it.name, it.note))
             aria-label=move || label.with(|it| format!("{} {}", it.name, it.note))
-            on:focus=move |_| page.map.focus.set(Some(focused.clone()))
+            on:focus=move |_| cx.map.focus.set(Some(focused.clone()))
             on:click=open
             on:contextmenu=open_menu
-            on:keydown=move |event| zoom_by_key(page, &event, &untrack(subject))
+            on:keydown=move |event| zoom_by_key(cx.to(), &event, &untrack(subject))
         >
             <span class="map__disc">{glyph(slug)}</span>
             <b class="map__name">{move || label.get().name}</b>

@@ -3,13 +3,13 @@
 use leptos::prelude::*;
 use smol_str::SmolStr;
 
+use super::MapContext;
 use super::masters;
 use super::part::{Label, disc, is_lit, words};
 use super::scene::{Scene, is_acting};
 use super::wire::{line, wire};
 use crate::derived::memo;
 use crate::dom;
-use crate::page::Page;
 use crate::stored::{CommandPill, Stored};
 use crate::text::t;
 use orrery_i18n::{cluster, map as texts, traffic};
@@ -23,17 +23,17 @@ use orrery_view::subject::{Location, Part};
 /// The ends of etcd's drum. They stretch with its width.
 const DRUM: &str = r#"<svg class="map__base"><ellipse cx="50%" cy="50%" rx="50%" ry="50%"/></svg><svg class="map__bottom"><ellipse cx="50%" cy="50%" rx="50%" ry="50%"/></svg><span class="map__wall"></span><svg class="map__lid"><ellipse cx="50%" cy="50%" rx="50%" ry="50%"/></svg>"#;
 
-pub(super) fn plane(page: Page, scene: Scene) -> AnyView {
+pub(super) fn plane(cx: MapContext, scene: Scene) -> AnyView {
     if scene.form.get_untracked() == Form::Marks {
-        return view! { <div class="map__plane">{masters::marks(page, scene)}</div> }.into_any();
+        return view! { <div class="map__plane">{masters::marks(cx, scene)}</div> }.into_any();
     }
     let is_whole = memo(move || scene.form.get() != Form::Objects);
     view! {
         <div class="map__plane" role="group" aria-label=t(&cluster::CONTROL_PLANE)>
-            {move || is_whole.get().then(|| programs(page, scene))}
+            {move || is_whole.get().then(|| programs(cx, scene))}
             <div class="map__etcd">
                 <div class="map__drum" aria-hidden="true" inner_html=DRUM></div>
-                {component(page, scene, Part::Etcd)}
+                {component(cx, scene, Part::Etcd)}
                 <div class="map__stored"><Stored/></div>
             </div>
         </div>
@@ -41,23 +41,23 @@ pub(super) fn plane(page: Page, scene: Scene) -> AnyView {
     .into_any()
 }
 
-fn programs(page: Page, scene: Scene) -> AnyView {
+fn programs(cx: MapContext, scene: Scene) -> AnyView {
     let label = memo(move || Label {
         location: Location::Terminal,
         name: "kubectl".to_owned(),
-        note: texts::KUBECTL_ROLE[page.lang.get()].to_owned(),
+        note: texts::KUBECTL_ROLE[cx.lang.get()].to_owned(),
         tone: Tone::Plain,
     });
-    let is_sending = is_acting(page, Location::Terminal);
-    let is_storing = acts(page, Part::Etcd);
+    let is_sending = is_acting(cx, Location::Terminal);
+    let is_storing = acts(cx, Part::Etcd);
     // How far the last command got. A story and its path tell that step by step instead.
     let reached = memo(move || {
-        let is_told = page.mode.has_story() || page.store.motion.with(|it| !it.path.is_empty());
-        let command = page.store.stored.command.get().filter(|_| !is_told)?;
+        let is_told = cx.mode.has_story() || cx.store.motion.with(|it| !it.path.is_empty());
+        let command = cx.store.stored.command.get().filter(|_| !is_told)?;
         Some(if command.wrote() && !command.is_refused() { Wire::Etcd } else { Wire::Kubectl })
     });
     // Blue means now, so only a lesson's step keeps its command's wires lit.
-    let lit = move || reached.get().filter(|_| page.mode.has_lesson());
+    let lit = move || reached.get().filter(|_| cx.mode.has_lesson());
     let has_sent = memo(move || is_sending.get() || lit().is_some());
     let has_written = memo(move || is_storing.get() || lit() == Some(Wire::Etcd));
     let pill_place = memo(move || {
@@ -73,7 +73,7 @@ fn programs(page: Page, scene: Scene) -> AnyView {
         let is_on_wire = |node: &SmolStr| {
             let wire = Wire::Host(node.clone());
             scene.messages.with(|all| all.iter().any(|it| it.0 == wire))
-                || page.store.step.with(|step| is_reporting(step, node))
+                || cx.store.step.with(|step| is_reporting(step, node))
         };
         scene.nodes.with(|all| all.iter().any(is_on_wire))
     });
@@ -81,39 +81,39 @@ fn programs(page: Page, scene: Scene) -> AnyView {
     view! {
         <p class="map__title">
             <b>{t(&cluster::CONTROL_PLANE)}</b>" "
-            <span>{move || texts::PLANE_ROLE[page.lang.get()]}</span>
+            <span>{move || texts::PLANE_ROLE[cx.lang.get()]}</span>
         </p>
-        {wire(page, scene, Wire::Kubectl, "kubectl", has_sent)}
-        {wire(page, scene, Wire::Etcd, "etcd", has_written)}
+        {wire(cx, scene, Wire::Kubectl, "kubectl", has_sent)}
+        {wire(cx, scene, Wire::Etcd, "etcd", has_written)}
         {pill}
         {line("workers", is_called)}
-        {disc(page, MapKey::Part(SmolStr::default(), Part::Host), "kubectl", label, is_sending)}
-        {move || if is_unfolded.get() { masters::rack(page, scene) } else { folded(page, scene) }}
-        {masters::marks(page, scene)}
+        {disc(cx, MapKey::Part(SmolStr::default(), Part::Host), "kubectl", label, is_sending)}
+        {move || if is_unfolded.get() { masters::rack(cx, scene) } else { folded(cx, scene) }}
+        {masters::marks(cx, scene)}
     }
     .into_any()
 }
 
-fn folded(page: Page, scene: Scene) -> AnyView {
+fn folded(cx: MapContext, scene: Scene) -> AnyView {
     vec![
-        wire(page, scene, Wire::Scheduler, "scheduler", acts(page, Part::Scheduler)),
-        wire(page, scene, Wire::Controllers, "controllers", acts(page, Part::Controllers)),
-        wire(page, scene, Wire::Raft, "raft", memo(|| false)),
-        component(page, scene, Part::Scheduler),
-        component(page, scene, Part::Apiserver),
-        component(page, scene, Part::Controllers),
+        wire(cx, scene, Wire::Scheduler, "scheduler", acts(cx, Part::Scheduler)),
+        wire(cx, scene, Wire::Controllers, "controllers", acts(cx, Part::Controllers)),
+        wire(cx, scene, Wire::Raft, "raft", memo(|| false)),
+        component(cx, scene, Part::Scheduler),
+        component(cx, scene, Part::Apiserver),
+        component(cx, scene, Part::Controllers),
     ]
     .into_any()
 }
 
 /// Renders all replicas of a component as one.
-fn component(page: Page, scene: Scene, part: Part) -> AnyView {
+fn component(cx: MapContext, scene: Scene, part: Part) -> AnyView {
     let label = memo(move || {
-        let lang = page.lang.get();
+        let lang = cx.lang.get();
         let masters = scene.masters.get();
         let (name, role) = words(part, lang);
         let working = working(&masters, part);
-        let is_well = working.is_some() || page.store.clock.with(|clock| clock.booting);
+        let is_well = working.is_some() || cx.store.clock.with(|clock| clock.booting);
         let note = match part {
             _ if is_well => role,
             Part::Etcd => traffic::NO_ETCD_LEADER[lang],
@@ -128,12 +128,12 @@ fn component(page: Page, scene: Scene, part: Part) -> AnyView {
             tone: if is_well { Tone::Plain } else { Tone::Down },
         }
     });
-    let is_active = is_lit(page, part, acts(page, part));
-    disc(page, MapKey::Part(SmolStr::default(), part), part.short(), label, is_active)
+    let is_active = is_lit(cx, part, acts(cx, part));
+    disc(cx, MapKey::Part(SmolStr::default(), part), part.short(), label, is_active)
 }
 
 /// Returns whether any replica of a component takes part in the current step.
-fn acts(page: Page, part: Part) -> Memo<bool> {
+fn acts(cx: MapContext, part: Part) -> Memo<bool> {
     let is_replica = move |it: &Location| matches!(it, Location::Part(_, other) if *other == part);
-    memo(move || page.store.step.with(|step| step.parts.iter().any(is_replica)))
+    memo(move || cx.store.step.with(|step| step.parts.iter().any(is_replica)))
 }

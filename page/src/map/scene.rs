@@ -3,8 +3,8 @@
 use leptos::prelude::*;
 use smol_str::SmolStr;
 
+use super::MapContext;
 use crate::derived::{distinct, memo};
-use crate::page::Page;
 use crate::store::ViewStore;
 use orrery_view::flight::Flight;
 use orrery_view::focus::{Focus, Part};
@@ -202,22 +202,22 @@ pub(super) fn pods_on(store: ViewStore, node: &SmolStr) -> Vec<PodId> {
 }
 
 /// Returns whether a component takes part in the current step.
-pub fn is_acting(page: Page, component: Location) -> Memo<bool> {
-    memo(move || page.store.step.with(|step| step.parts.contains(&component)))
+pub fn is_acting(cx: MapContext, component: Location) -> Memo<bool> {
+    memo(move || cx.store.step.with(|step| step.parts.contains(&component)))
 }
 
 /// Returns whether the current step changed `subject`.
-pub fn changed(page: Page, subject: Subject) -> Memo<bool> {
-    memo(move || page.store.step.with(|step| step.changed.contains(&subject)))
+pub fn changed(cx: MapContext, subject: Subject) -> Memo<bool> {
+    memo(move || cx.store.step.with(|step| step.changed.contains(&subject)))
 }
 
 /// Returns whether `subject` is selected.
-pub fn is_selected(page: Page, subject: Subject) -> Memo<bool> {
-    memo(move || page.selected.with(|selected| selected.as_ref() == Some(&subject)))
+pub fn is_selected(cx: MapContext, subject: Subject) -> Memo<bool> {
+    memo(move || cx.selected.with(|selected| selected.as_ref() == Some(&subject)))
 }
 
 /// Returns the roving `tabindex` of a map item: only one item is reachable with Tab.
-pub fn tab_stop(page: Page, key: MapKey) -> impl Fn() -> &'static str + Send + Sync + 'static {
-    let on = memo(move || page.map.focus.with(|focus| focus.as_ref() == Some(&key)));
+pub fn tab_stop(cx: MapContext, key: MapKey) -> impl Fn() -> &'static str + Send + Sync + 'static {
+    let on = memo(move || cx.map.focus.with(|focus| focus.as_ref() == Some(&key)));
     move || if on.get() { "0" } else { "-1" }
 }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use leptos::context::Provider;
 use leptos::prelude::*;
 
-use crate::page::page;
+use crate::context::{Context, context};
 use crate::store::ViewStore;
 use orrery_protocol::host::Change;
 use orrery_view::picture::{Picture, diff};
@@ -16,8 +16,7 @@ use orrery_view::subject::Subject;
 pub fn StillMap(picture: Signal<Arc<Picture>>, marked: Signal<Vec<Subject>>) -> impl IntoView {
     let store = ViewStore::new(orrery_ui_model::mode::Frame::Page);
     store.clock.update(|clock| clock.booting = false);
-    let mut still = page();
-    still.store = store;
+    let still = context::<Context>().with_store(store);
     Effect::new(move || {
         let picture = picture.get();
         for change in store.picture.with_value(|shown| diff(shown, &picture)) {
@@ -30,7 +29,7 @@ pub fn StillMap(picture: Signal<Arc<Picture>>, marked: Signal<Vec<Subject>>) -> 
     });
     view! {
         <Provider value=still>
-            <div class="map-view map-view--still" inert=true>{super::canvas::canvas(still, true)}</div>
+            <div class="map-view map-view--still" inert=true>{super::canvas::canvas(still.to(), true)}</div>
         </Provider>
     }
 }

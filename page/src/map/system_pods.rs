@@ -2,8 +2,9 @@
 
 use leptos::prelude::*;
 
+use super::MapContext;
+use crate::context::context;
 use crate::derived::distinct;
-use crate::page::{Page, page};
 use crate::text::t;
 use orrery_i18n::{cluster, map as texts};
 use orrery_view::subject::{ObjectId, Subject};
@@ -13,8 +14,8 @@ use orrery_view::subject::{ObjectId, Subject};
 pub struct SystemPods(pub ReadSignal<bool>);
 
 /// Provides the `SystemPods` context and keeps the lists of pods in line with it.
-pub fn provide(page: Page) {
-    let store = page.store;
+pub fn provide(cx: MapContext) {
+    let store = cx.store;
     let is_system = |subject: &Subject| subject.object().is_some_and(ObjectId::is_system);
     let shown = distinct(move || {
         store.wants_system_pods.get()
@@ -27,8 +28,8 @@ pub fn provide(page: Page) {
 #[component]
 pub fn SystemPodsToggle() -> impl IntoView {
     let SystemPods(shown) = expect_context();
-    let wanted = page().store.wants_system_pods;
-    let lang = page().lang;
+    let wanted = context::<MapContext>().store.wants_system_pods;
+    let lang = context::<MapContext>().lang;
     let state = move || if shown.get() { texts::SYSTEM_SHOWN } else { texts::SYSTEM_HIDDEN };
     view! {
         <button

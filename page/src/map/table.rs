@@ -5,8 +5,10 @@ use std::collections::BTreeSet;
 use leptos::prelude::*;
 use smol_str::SmolStr;
 
+use super::MapContext;
+use crate::context::Context;
+use crate::context::context;
 use crate::derived::memo;
-use crate::page::{Page, page};
 use crate::text::{Message, StateIcon, t};
 use crate::widgets::TreeGrid;
 use crate::widgets::treegrid::{Cells, RowKey};
@@ -46,34 +48,34 @@ impl RowKey for Key {
         }
     }
 
-    fn subject(&self, page: Page) -> Option<(Subject, String)> {
+    fn subject(&self, cx: Context) -> Option<(Subject, String)> {
         match self {
             Self::Unscheduled => None,
             Self::Master(name) | Self::Worker(name) => {
                 Some((Subject::node(name), name.to_string()))
             }
             Self::Pod(id) => {
-                let pod = page.store.pods.cell(id)?.get_untracked();
+                let pod = cx.store.pods.cell(id)?.get_untracked();
                 Some((pod.subject(), pod.name.to_string()))
             }
         }
     }
 
-    fn cells(&self, page: Page) -> Cells {
+    fn cells(&self, cx: Context) -> Cells {
         match self {
-            Self::Unscheduled => unscheduled_cells(page),
-            Self::Master(name) => master_cells(page, name),
-            Self::Worker(name) => worker_cells(page, name),
-            Self::Pod(id) => pod_cells(page, id),
+            Self::Unscheduled => unscheduled_cells(cx.to()),
+            Self::Master(name) => master_cells(cx.to(), name),
+            Self::Worker(name) => worker_cells(cx.to(), name),
+            Self::Pod(id) => pod_cells(cx.to(), id),
         }
     }
 }
 
 #[component]
 pub fn MapTable() -> impl IntoView {
-    let page = page();
+    let cx: MapContext = context();
     let closed = RwSignal::new(BTreeSet::new());
-    let rows = memo(move || rows(page, &closed.get()));
+    let rows = memo(move || rows(cx, &closed.get()));
     view! {
         <div class="map-view__table">
             <super::system_pods::SystemPodsToggle/>
@@ -83,8 +85,8 @@ pub fn MapTable() -> impl IntoView {
     }
 }
 
-fn rows(page: Page, closed: &BTreeSet<Key>) -> Vec<Row<Key>> {
-    let store = page.store;
+fn rows(cx: MapContext, closed: &BTreeSet<Key>) -> Vec<Row<Key>> {
+    let store = cx.store;
     let masters =
         store.masters.keys().into_iter().map(|name| (Some(name.clone()), Key::Master(name)));
     let workers =
@@ -122,21 +124,21 @@ fn empty_cells(count: usize) -> impl Iterator<Item = AnyView> {
     std::iter::repeat_with(empty_cell).take(count)
 }
 
-fn unscheduled_cells(page: Page) -> Cells {
-    let list = page.store.pods_of(None);
-    let count = move || cluster::pods_count(list.with(Vec::len)).text(page.lang.get());
+fn unscheduled_cells(cx: MapContext) -> Cells {
+    let list = cx.store.pods_of(None);
+    let count = move || cluster::pods_count(list.with(Vec::len)).text(cx.lang.get());
     Cells {
         name: view! { <strong>{t(&cluster::UNSCHEDULED)}</strong> }.into_any(),
         rest: [text(count)].into_iter().chain(empty_cells(6)).collect(),
     }
 }
 
-fn master_cells(page: Page, name: &SmolStr) -> Cells {
+fn master_cells(cx: MapContext, name: &SmolStr) -> Cells {
     let shown = name.to_string();
-    let status = page.store.masters.cell(name).map(|cell| {
+    let status = cx.store.masters.cell(name).map(|cell| {
         text(move || {
             cell.with(|view| {
-                let etcd = PartStatus::of_master(view, Part::Etcd, page.lang.get());
+                let etcd = PartStatus::of_master(view, Part::Etcd, cx.lang.get());
                 format!("{}, etcd {}", view.condition.label(), etcd.state)
             })
         })
@@ -147,12 +149,12 @@ fn master_cells(page: Page, name: &SmolStr) -> Cells {
     }
 }
 
-fn worker_cells(page: Page, name: &SmolStr) -> Cells {
+fn worker_cells(cx: MapContext, name: &SmolStr) -> Cells {
     let shown = name.to_string();
-    let Some(cell) = page.store.workers.cell(name).map(RwSignal::from) else {
+    let Some(cell) = cx.store.workers.cell(name).map(RwSignal::from) else {
         return Cells { name: empty_cell(), rest: Vec::new() };
     };
-    let list = page.store.pods_of(Some(name.clone()));
+    let list = cx.store.pods_of(Some(name.clone()));
     let requests = move || {
         let pair = |cpu: &Bar, memory: &Bar| {
             let cpu = cores_of(cpu.used(), cpu.capacity);
@@ -163,8 +165,8 @@ fn worker_cells(page: Page, name: &SmolStr) -> Cells {
     Cells {
         name: view! { <strong class="mono">{shown}</strong> }.into_any(),
         rest: vec![
-            text(move || cell.with(|view| worker_status(view, page.lang.get()))),
-            text(move || cluster::pods_count(list.with(Vec::len)).text(page.lang.get())),
+            text(move || cell.with(|view| worker_status(view, cx.lang.get()))),
+            text(move || cluster::pods_count(list.with(Vec::len)).text(cx.lang.get())),
             empty_cell(),
             empty_cell(),
             empty_cell(),
@@ -192,8 +194,8 @@ pub fn worker_status(view: &WorkerView, lang: Lang) -> String {
     status
 }
 
-fn pod_cells(page: Page, id: &PodId) -> Cells {
-    let Some(cell) = page.store.pods.cell(id).map(RwSignal::from) else {
+fn pod_cells(cx: MapContext, id: &PodId) -> Cells {
+    let Some(cell) = cx.store.pods.cell(id).map(RwSignal::from) else {
         return Cells { name: empty_cell(), rest: Vec::new() };
     };
     let (name, owner, slot) =

@@ -2,8 +2,9 @@
 
 use leptos::prelude::*;
 
+use super::MapContext;
+use crate::context::context;
 use crate::derived::memo;
-use crate::page::page;
 use crate::text::StateIcon;
 use orrery_i18n::cluster;
 use orrery_view::object::UncreatedPods;
@@ -12,18 +13,18 @@ use orrery_view::subject::ObjectId;
 
 #[component]
 pub fn UncreatedList() -> impl IntoView {
-    let page = page();
-    let objects = page.store.objects;
+    let cx: MapContext = context();
+    let objects = cx.store.objects;
     let refused =
         move |id: &ObjectId| Some((id.clone(), objects.cell(id)?.with(|it| it.uncreated.clone())?));
     let all =
         memo(move || objects.with_keys(|ids| ids.iter().filter_map(refused).collect::<Vec<_>>()));
     let row = move |(id, pods): (ObjectId, UncreatedPods)| {
-        let lang = page.lang.get();
+        let lang = cx.lang.get();
         let label = format!("{}: {} ×{}", id.name, cluster::NOT_CREATED[lang], pods.count);
         view! {
             <li>
-                <button type="button" class="with-look" on:click=move |_| page.select(id.clone().into())>
+                <button type="button" class="with-look" on:click=move |_| cx.select(id.clone().into())>
                     <StateIcon state=Signal::stored(PodDisplayState::Failed)/>
                     {label}
                 </button>

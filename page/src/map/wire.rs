@@ -2,11 +2,11 @@
 
 use leptos::prelude::*;
 
+use super::MapContext;
 use super::scene::Scene;
 use crate::derived::memo;
 use crate::dom;
 use crate::icons::Icon;
-use crate::page::Page;
 use orrery_i18n::raft;
 use orrery_view::flight::{Flight, FlightKind};
 use orrery_view::map::wire::Wire;
@@ -14,7 +14,7 @@ use orrery_view::subject::Subject;
 
 /// Renders a wire that lights up while its caller is active or it carries a message.
 pub(super) fn wire(
-    page: Page,
+    cx: MapContext,
     scene: Scene,
     wire: Wire,
     slug: &'static str,
@@ -27,7 +27,7 @@ pub(super) fn wire(
         })
     });
     let is_lit = memo(move || is_active.get() || message.with(Option::is_some));
-    let pill = move || message.get().map(|(first, has_more)| pill(page, first, has_more));
+    let pill = move || message.get().map(|(first, has_more)| pill(cx, first, has_more));
     view! {
         {line(slug, is_lit)}
         <span class=format!("map__message map__message--{slug}")>{pill}</span>
@@ -46,10 +46,10 @@ pub(super) fn line(slug: &'static str, is_lit: Memo<bool>) -> AnyView {
 }
 
 /// Renders the first message of a wire. `has_more` tells of messages between other ends.
-fn pill(page: Page, flight: Flight, has_more: bool) -> AnyView {
+fn pill(cx: MapContext, flight: Flight, has_more: bool) -> AnyView {
     let label: String = match flight.kind {
         FlightKind::Raft | FlightKind::Vote if !flight.label.contains('+') => {
-            raft::label(&flight.label, page.lang.get())
+            raft::label(&flight.label, cx.lang.get())
         }
         _ => flight.label.to_string(),
     };
@@ -67,7 +67,7 @@ fn pill(page: Page, flight: Flight, has_more: bool) -> AnyView {
             tabindex="-1"
             aria-label=name.clone()
             data-tip=name
-            on:click=move |_| page.select(Subject::Message(id))
+            on:click=move |_| cx.select(Subject::Message(id))
         >
             {(flight.kind == FlightKind::Response).then(|| view! { <Icon name="return"/> })}
             {label}

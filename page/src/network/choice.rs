@@ -2,10 +2,12 @@
 
 use leptos::prelude::*;
 
+use super::NetworkContext;
 use super::{BACK, network_memo};
+use crate::context::context;
 use crate::derived::memo;
 use crate::dom;
-use crate::page::{Centre, Page, page};
+use crate::page::Centre;
 use crate::text::t;
 use orrery_i18n::network as texts;
 use orrery_ui_model::intent::Intent;
@@ -28,23 +30,23 @@ impl NetworkState {
 }
 
 /// Opens the close-up of a Service, and moves the focus into it.
-pub fn look_inside(page: Page, service: ObjectId) {
-    let centre = page.centre.get_untracked();
+pub fn look_inside(cx: NetworkContext, service: ObjectId) {
+    let centre = cx.centre.get_untracked();
     if centre != Centre::Network {
         let opener = document().active_element().map(|it| it.id());
         let origin = if centre == Centre::App { Centre::App } else { Centre::Map };
-        page.network.opener.set_value(opener.unwrap_or_default());
-        page.network.origin.set_value(Some(origin));
+        cx.network.opener.set_value(opener.unwrap_or_default());
+        cx.network.origin.set_value(Some(origin));
     }
-    page.network.chosen.set(Some(service));
-    page.show_view(Centre::Network);
+    cx.network.chosen.set(Some(service));
+    cx.show_view(Centre::Network);
     dom::focus_soon(BACK);
 }
 
 /// Returns to `origin`, and focuses what opened the close-up, or else the picture.
-pub fn leave(page: Page, origin: Centre) {
-    let opener = page.network.opener.get_value();
-    page.show_view(origin);
+pub fn leave(cx: NetworkContext, origin: Centre) {
+    let opener = cx.network.opener.get_value();
+    cx.show_view(origin);
     let restore = move || {
         dom::focus("centre");
         dom::focus(&opener);
@@ -58,13 +60,13 @@ fn as_service(subject: &Subject) -> Option<ObjectId> {
 }
 
 /// Chooses the Service that is selected or that a lesson's step names, and tells the engine.
-pub fn follow(page: Page) {
-    let chosen = page.network.chosen;
-    let step = memo(move || page.store.lesson.with(|it| it.as_ref().map(|it| it.current)));
+pub fn follow(cx: NetworkContext) {
+    let chosen = cx.network.chosen;
+    let step = memo(move || cx.store.lesson.with(|it| it.as_ref().map(|it| it.current)));
     let named = memo(move || {
-        page.selected.with(|it| as_service(it.as_ref()?)).or_else(|| {
+        cx.selected.with(|it| as_service(it.as_ref()?)).or_else(|| {
             step.get()?;
-            page.store.step.with(|step| step.changed.iter().find_map(as_service))
+            cx.store.step.with(|step| step.changed.iter().find_map(as_service))
         })
     });
     Effect::new(move |before: Option<Option<usize>>| {
@@ -81,7 +83,7 @@ pub fn follow(page: Page) {
     });
     Effect::new(move || {
         let service = chosen.get();
-        untrack(|| page.send(Intent::Service(service)));
+        untrack(|| cx.send(Intent::Service(service)));
     });
     on_cleanup(move || _ = chosen.try_update_untracked(|it| it.take()));
 }
@@ -89,9 +91,9 @@ pub fn follow(page: Page) {
 /// The list of all Services, each by the shortest name under which a pod in `default` finds it.
 #[component]
 pub fn ServiceChoice() -> impl IntoView {
-    let page = page();
-    let all = network_memo(page, |view| view.services.clone());
-    let shown = network_memo(page, |view| view.service.as_ref().map(|it| it.id.clone()));
+    let cx: NetworkContext = context();
+    let all = network_memo(cx, |view| view.services.clone());
+    let shown = network_memo(cx, |view| view.service.as_ref().map(|it| it.id.clone()));
     let name = |id: &ObjectId| match id.namespace.as_str() {
         "default" => id.name.to_string(),
         namespace => format!("{}.{namespace}", id.name),
@@ -104,10 +106,10 @@ pub fn ServiceChoice() -> impl IntoView {
     let choose = move |event: web_sys::Event| {
         let value = event_target_value(&event);
         // A selected request would keep its own Service in view.
-        if page.selected.with_untracked(|it| matches!(it, Some(Subject::Request(_)))) {
-            page.send(Intent::Select(None));
+        if cx.selected.with_untracked(|it| matches!(it, Some(Subject::Request(_)))) {
+            cx.send(Intent::Select(None));
         }
-        page.network.chosen.set(all.get_untracked().into_iter().find(|id| name(id) == value));
+        cx.network.chosen.set(all.get_untracked().into_iter().find(|id| name(id) == value));
     };
     view! {
         <select aria-label=t(&texts::SERVICE) on:change=dom::while_mounted(choose)>

@@ -16,8 +16,9 @@ use web_sys::KeyboardEvent;
 use super::derived::memo;
 use super::icons::Icon;
 use super::keys::press;
-use super::page::{Centre, Page, page};
+use super::page::Centre;
 use super::text::t;
+use crate::context::{context, feature_context};
 use orrery_i18n::{network as texts, pod_card};
 use orrery_ui_model::intent::Intent;
 use orrery_ui_model::keys::Area;
@@ -28,25 +29,32 @@ use orrery_view::walkthrough::current_step;
 pub use choice::{NetworkState, look_inside};
 pub use rules::MatchedRules;
 
+feature_context! {
+    NetworkContext {
+        network: NetworkState,
+        editor: crate::editor::EditorState,
+    }
+}
+
 /// The `id` of the button that closes the close-up.
 const BACK: &str = "network-back";
 
 #[component]
 pub fn Network() -> impl IntoView {
-    let page = page();
-    page.send(Intent::Network(true));
-    on_cleanup(move || page.send(Intent::Network(false)));
-    choice::follow(page);
-    provide_context(Trace::new(page));
+    let cx: NetworkContext = context();
+    cx.send(Intent::Network(true));
+    on_cleanup(move || cx.send(Intent::Network(false)));
+    choice::follow(cx);
+    provide_context(Trace::new(cx));
     let expanded = RwSignal::new(None::<SmolStr>);
-    let of_step = memo(move || page.store.focus.with(|it| it.rules.clone()));
+    let of_step = memo(move || cx.store.focus.with(|it| it.rules.clone()));
     Effect::new(move || expanded.set(Some(of_step.get()).filter(|node| !node.is_empty())));
     Effect::new(move || {
         let node = expanded.get();
-        untrack(|| page.send(Intent::Rules(node)));
+        untrack(|| cx.send(Intent::Rules(node)));
     });
     // An embed that opens with the close-up has no other picture to go back to.
-    let origin = page.network.origin().or((!page.mode.is_embed()).then_some(Centre::Map));
+    let origin = cx.network.origin().or((!cx.mode.is_embed()).then_some(Centre::Map));
     let on_key = move |event: KeyboardEvent| match (event.key().as_str(), origin) {
         ("Escape", _) if expanded.with_untracked(Option::is_some) => {
             event.prevent_default();
@@ -54,19 +62,19 @@ pub fn Network() -> impl IntoView {
         }
         ("Escape", Some(origin)) => {
             event.prevent_default();
-            choice::leave(page, origin);
+            choice::leave(cx, origin);
         }
-        _ => press(page, Area::Bench, &event, |_| ()),
+        _ => press(cx.to(), Area::Bench, &event, |_| ()),
     };
     let back = move |origin: Centre| {
         let label = match origin {
             Centre::App => pod_card::BACK_TO_APP,
             _ => pod_card::BACK_TO_MAP,
         };
-        let leave = move |_| choice::leave(page, origin);
+        let leave = move |_| choice::leave(cx, origin);
         view! {
             <button type="button" id=BACK class="button button--quiet" on:click=leave>
-                <Icon name="zoom-out"/><span>{move || label[page.lang.get()]}</span>
+                <Icon name="zoom-out"/><span>{move || label[cx.lang.get()]}</span>
             </button>
         }
     };
@@ -89,11 +97,14 @@ pub fn Network() -> impl IntoView {
 }
 
 /// Returns a memo of `read` applied to the close-up's content.
-fn network_memo<T>(page: Page, read: impl Fn(&NetworkView) -> T + Send + Sync + 'static) -> Memo<T>
+fn network_memo<T>(
+    cx: NetworkContext,
+    read: impl Fn(&NetworkView) -> T + Send + Sync + 'static,
+) -> Memo<T>
 where
     T: PartialEq + Send + Sync + 'static,
 {
-    memo(move || page.store.network.with(|view| read(view)))
+    memo(move || cx.store.network.with(|view| read(view)))
 }
 
 /// How far the selected request has come.
@@ -105,17 +116,17 @@ struct Trace {
 }
 
 impl Trace {
-    fn new(page: Page) -> Self {
+    fn new(cx: NetworkContext) -> Self {
         let now = memo(move || {
-            let inspector = page.store.inspector.get()?;
+            let inspector = cx.store.inspector.get()?;
             // A lesson's step shows the whole path.
             if inspector.subject == Subject::Script {
                 return Some(usize::MAX);
             }
-            let cursor = page.store.clock.with(|clock| clock.cursor());
+            let cursor = cx.store.clock.with(|clock| clock.cursor());
             current_step(&inspector.walkthrough.as_ref()?.steps, cursor)
         });
-        Self { path: network_memo(page, |view| view.path.clone()), now }
+        Self { path: network_memo(cx, |view| view.path.clone()), now }
     }
 
     /// Returns whether the trace has reached a step.

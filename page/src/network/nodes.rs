@@ -3,11 +3,12 @@
 use leptos::prelude::*;
 use smol_str::SmolStr;
 
+use super::NetworkContext;
 use super::pods::{Pods, Row};
 use super::{Trace, network_memo, rules};
+use crate::context::context;
 use crate::derived::memo;
 use crate::map::glyph;
-use crate::page::{Page, page};
 use crate::panel::TopicPanel;
 use crate::text::t;
 use orrery_i18n::{cluster, network as texts, traffic};
@@ -20,33 +21,33 @@ pub fn Nodes(
     /// The node whose rules are expanded.
     expanded: RwSignal<Option<SmolStr>>,
 ) -> impl IntoView {
-    let page = page();
-    let names = network_memo(page, |view| {
+    let cx: NetworkContext = context();
+    let names = network_memo(cx, |view| {
         view.columns.iter().map(|it| it.name.clone()).enumerate().collect::<Vec<_>>()
     });
-    let has_service = network_memo(page, |view| view.service.is_some());
+    let has_service = network_memo(cx, |view| view.service.is_some());
     let targets = move || if has_service.get() { texts::ENDPOINTS } else { texts::PODS };
     view! {
         <div class="net" style=move || format!("--columns:{}", names.with(Vec::len).max(1))>
-            {outside(page)}
+            {outside(cx)}
             <p class="net__label net__label--clients">{t(&texts::CLIENTS)}</p>
             <p class="net__label net__label--rules">{t(&texts::RULES)}</p>
-            <p class="net__label net__label--endpoints">{move || targets()[page.lang.get()]}</p>
+            <p class="net__label net__label--endpoints">{move || targets()[cx.lang.get()]}</p>
             <For
                 each=move || names.get()
                 key=|column| column.clone()
                 children=move |(at, name)| view! { <Node at=at name=name expanded=expanded/> }
             />
-            {wires(page, PathHop::Client, Wires::from_clients)}
-            {wires(page, PathHop::Target, Wires::to_endpoints)}
-            {no_endpoints(page)}
+            {wires(cx, PathHop::Client, Wires::from_clients)}
+            {wires(cx, PathHop::Target, Wires::to_endpoints)}
+            {no_endpoints(cx)}
         </div>
     }
 }
 
 /// Renders where the clients of a Service's node ports are, with its load balancer.
-fn outside(page: Page) -> AnyView {
-    let addresses = network_memo(page, |view| {
+fn outside(cx: NetworkContext) -> AnyView {
+    let addresses = network_memo(cx, |view| {
         Some(view.service.as_ref().filter(|it| !it.node_ports.is_empty())?.external.join(", "))
     });
     let draw = |addresses: String| {
@@ -58,17 +59,17 @@ fn outside(page: Page) -> AnyView {
 }
 
 /// Renders a node's first node port, on the way from outside to its rules. The sheet lists all.
-fn node_port(page: Page) -> AnyView {
-    let port = network_memo(page, |view| view.service.as_ref()?.node_ports.first().copied());
+fn node_port(cx: NetworkContext) -> AnyView {
+    let port = network_memo(cx, |view| view.service.as_ref()?.node_ports.first().copied());
     let draw = |port: u16| view! { <p class="net__door"><b class="net__port">":"{port}</b></p> };
     (move || port.get().map(draw)).into_any()
 }
 
 /// Renders the wires between the rules and the pods at one end of a request.
-fn wires(page: Page, end: PathHop, read: fn(&NetworkView) -> Wires) -> AnyView {
+fn wires(cx: NetworkContext, end: PathHop, read: fn(&NetworkView) -> Wires) -> AnyView {
     let trace: Trace = expect_context();
-    let wires = network_memo(page, read);
-    let view_box = network_memo(page, |view| format!("0 0 {} 100", view.columns.len() * 100));
+    let wires = network_memo(cx, read);
+    let view_box = network_memo(cx, |view| format!("0 0 {} 100", view.columns.len() * 100));
     let class = if end == PathHop::Client { "net__wires" } else { "net__wires net__wires--out" };
     view! {
         <svg class=class viewBox=view_box preserveAspectRatio="none" aria-hidden="true">
@@ -80,8 +81,8 @@ fn wires(page: Page, end: PathHop, read: fn(&NetworkView) -> Wires) -> AnyView {
 }
 
 /// Renders why the Service has no endpoints, with the labels that nearly match its selector.
-fn no_endpoints(page: Page) -> impl IntoView {
-    let found = network_memo(page, |view| {
+fn no_endpoints(cx: NetworkContext) -> impl IntoView {
+    let found = network_memo(cx, |view| {
         let service = view.service.as_ref()?;
         Some((service.id.clone(), service.no_endpoints.clone()?))
     });
@@ -89,7 +90,7 @@ fn no_endpoints(page: Page) -> impl IntoView {
         let (id, reason) = found.get()?;
         Some(view! {
             <div class="net__deserted">
-                <p>{move || texts::no_endpoints(&reason).text(page.lang.get())}</p>
+                <p>{move || texts::no_endpoints(&reason).text(cx.lang.get())}</p>
                 <TopicPanel topic=Topic::NearMatches(id)/>
             </div>
         })
@@ -104,15 +105,15 @@ fn Node(
     name: SmolStr,
     expanded: RwSignal<Option<SmolStr>>,
 ) -> impl IntoView {
-    let page = page();
-    let column = network_memo(page, move |view| view.columns.get(at).cloned());
-    let title = memo(move || column.get().map(|it| texts::column(&it, page.lang.get())));
-    let worker = page.store.workers.cell(&name);
+    let cx: NetworkContext = context();
+    let column = network_memo(cx, move |view| view.columns.get(at).cloned());
+    let title = memo(move || column.get().map(|it| texts::column(&it, cx.lang.get())));
+    let worker = cx.store.workers.cell(&name);
     let is_off =
         memo(move || worker.as_ref().is_some_and(|it| it.with(|it| it.power == Power::Off)));
     let is_ready = memo(move || column.get().is_some_and(|it| it.is_ready));
     let state = move || match is_ready.get() {
-        _ if is_off.get() => cluster::POWER_OFF_SHORT[page.lang.get()],
+        _ if is_off.get() => cluster::POWER_OFF_SHORT[cx.lang.get()],
         true => "Ready",
         false => "NotReady",
     };
@@ -123,7 +124,7 @@ fn Node(
             aria-label=move || title.get()
             style=format!("grid-column:{}", at + 2)
         >
-            {node_port(page)}
+            {node_port(cx)}
             <Pods row=Row::Clients column=at/>
             <Proxy at=at node=name expanded=expanded/>
             <Pods row=Row::Endpoints column=at/>
@@ -137,14 +138,14 @@ fn Node(
 /// A node's kube-proxy: whether its rules are up to date, or what they pick for a request.
 #[component]
 fn Proxy(at: usize, node: SmolStr, expanded: RwSignal<Option<SmolStr>>) -> impl IntoView {
-    let page = page();
+    let cx: NetworkContext = context();
     let trace: Trace = expect_context();
-    let sync = network_memo(page, move |view| {
+    let sync = network_memo(cx, move |view| {
         view.columns.get(at).map_or(RulesSync::Missing, |column| column.rules)
     });
     let mark = memo(move || trace.mark(PathHop::Rules, |path| path.from == Some(at)));
     let state = move || {
-        let lang = page.lang.get();
+        let lang = cx.lang.get();
         match trace.path.get().filter(|_| mark.get().is_some()) {
             Some(path) if !path.chosen_address.is_empty() => {
                 texts::rules_pick(&path.chosen_address).plain(lang)
@@ -154,8 +155,8 @@ fn Proxy(at: usize, node: SmolStr, expanded: RwSignal<Option<SmolStr>>) -> impl 
         }
     };
     let lacks_proxy =
-        network_memo(page, move |view| view.columns.get(at).is_some_and(|it| it.lacks_proxy));
-    let absence = move || lacks_proxy.get().then(|| texts::NO_PROXY[page.lang.get()]);
+        network_memo(cx, move |view| view.columns.get(at).is_some_and(|it| it.lacks_proxy));
+    let absence = move || lacks_proxy.get().then(|| texts::NO_PROXY[cx.lang.get()]);
     let id = rules::button_id(&node);
     let is_rest = node.is_empty();
     let node = StoredValue::new(node);

@@ -2,9 +2,10 @@
 
 use leptos::prelude::*;
 
+use super::NetworkContext;
 use super::{Trace, network_memo};
+use crate::context::context;
 use crate::derived::memo;
-use crate::page::{Page, page};
 use crate::pod_card::PodCard;
 use orrery_i18n::{cluster, network};
 use orrery_view::network::{GridPod, PathHop};
@@ -20,13 +21,13 @@ pub enum Row {
 /// The pods of one row on one node.
 #[component]
 pub fn Pods(row: Row, column: usize) -> impl IntoView {
-    let page = page();
-    let cell = network_memo(page, move |view| {
+    let cx: NetworkContext = context();
+    let cell = network_memo(cx, move |view| {
         let cells = if row == Row::Clients { &view.clients } else { &view.endpoints };
         cells.get(column).cloned().unwrap_or_default()
     });
     let more = move || {
-        let lang = page.lang.get();
+        let lang = cx.lang.get();
         cell.with(|cell| match cell.more {
             0 => None,
             more if cell.pods.is_empty() => Some(cluster::pods_count(more).text(lang)),
@@ -38,7 +39,7 @@ pub fn Pods(row: Row, column: usize) -> impl IntoView {
             cell.with(|it| it.pods.iter().find(|it| it.pod.id == first.pod.id).cloned())
                 .unwrap_or_else(|| first.clone())
         });
-        pod(page, row, (column, index), current)
+        pod(cx, row, (column, index), current)
     };
     view! {
         <div class="net__pods" class:net__pods--endpoints={row == Row::Endpoints}>
@@ -52,7 +53,7 @@ pub fn Pods(row: Row, column: usize) -> impl IntoView {
     }
 }
 
-fn pod(page: Page, row: Row, position: (usize, usize), shown: Memo<GridPod>) -> AnyView {
+fn pod(cx: NetworkContext, row: Row, position: (usize, usize), shown: Memo<GridPod>) -> AnyView {
     let trace: Trace = expect_context();
     let mark = move || match row {
         Row::Clients => trace.mark(PathHop::Client, |path| path.client == Some(position)),
@@ -66,7 +67,7 @@ fn pod(page: Page, row: Row, position: (usize, usize), shown: Memo<GridPod>) -> 
     };
     let note = move || {
         shown.with(|it| match (&it.blocked_client, it.pod.look) {
-            (Some(client), _) => Some(network::client_blocked(client).plain(page.lang.get())),
+            (Some(client), _) => Some(network::client_blocked(client).plain(cx.lang.get())),
             (None, PodDisplayState::Ready | PodDisplayState::Succeeded) => None,
             (None, PodDisplayState::NotReady) => Some("NotReady".to_owned()),
             (None, _) => Some(it.pod.status.to_string()),
@@ -74,7 +75,7 @@ fn pod(page: Page, row: Row, position: (usize, usize), shown: Memo<GridPod>) -> 
     };
     let received = move || {
         let count = Some(shown.with(|it| it.received)).filter(|count| *count > 0)?;
-        let label = network::requests_received(count).text(page.lang.get());
+        let label = network::requests_received(count).text(cx.lang.get());
         let tip = label.clone();
         Some(view! { <b class="net__got" role="img" aria-label=label data-tip=tip>{count}</b> })
     };

@@ -3,9 +3,10 @@
 use leptos::prelude::*;
 use web_sys::KeyboardEvent;
 
+use super::NetworkContext;
+use crate::context::context;
 use crate::derived::distinct;
 use crate::dom;
-use crate::page::{Page, page};
 use crate::text::{StateIcon, t};
 use orrery_i18n::network;
 use orrery_view::format::instant;
@@ -20,10 +21,10 @@ const RECENT_SECONDS: u64 = 10;
 /// The requests, newest first. The list is one tab stop; the arrow keys move the selection.
 #[component]
 pub fn Requests() -> impl IntoView {
-    let page = page();
-    let requests = network_memo(page, |view| view.requests.clone());
+    let cx: NetworkContext = context();
+    let requests = network_memo(cx, |view| view.requests.clone());
     let ages = distinct(move || {
-        let now = page.store.clock.with(|clock| clock.time);
+        let now = cx.store.clock.with(|clock| clock.time);
         requests.get().iter().map(|it| now.saturating_sub(it.at).as_secs()).collect::<Vec<u64>>()
     });
     // A row keeps its element, and so the focus, as requests are added.
@@ -32,7 +33,7 @@ pub fn Requests() -> impl IntoView {
         let tab_stop = requests.iter().position(|it| it.is_selected).unwrap_or(0);
         let rows = requests.iter().enumerate();
         let age = |at: usize| ages.with(|all| all.get(at).copied().unwrap_or(0));
-        rows.map(|(at, it)| row(page, at, it, age(at), at == tab_stop)).collect_view()
+        rows.map(|(at, it)| row(cx, at, it, age(at), at == tab_stop)).collect_view()
     };
     view! {
         <section class="asked" aria-label=t(&network::REQUESTS)>
@@ -49,8 +50,14 @@ fn dom_id(row: usize) -> String {
     format!("request-{row}")
 }
 
-fn row(page: Page, at: usize, request: &RequestRow, age: u64, is_tab_stop: bool) -> AnyView {
-    let lang = page.lang.get();
+fn row(
+    cx: NetworkContext,
+    at: usize,
+    request: &RequestRow,
+    age: u64,
+    is_tab_stop: bool,
+) -> AnyView {
+    let lang = cx.lang.get();
     // An old success says nothing about the present.
     let is_old = age >= RECENT_SECONDS;
     let time = if is_old { network::seconds_ago(age).text(lang) } else { instant(request.at) };
@@ -58,8 +65,8 @@ fn row(page: Page, at: usize, request: &RequestRow, age: u64, is_tab_stop: bool)
     let modifiers = [("on", request.is_selected), ("later", request.is_future), ("old", is_old)];
     let on_key = move |event: KeyboardEvent| {
         match event.key().as_str() {
-            "ArrowUp" => select_row(page, at.saturating_sub(1)),
-            "ArrowDown" => select_row(page, at + 1),
+            "ArrowUp" => select_row(cx, at.saturating_sub(1)),
+            "ArrowDown" => select_row(cx, at + 1),
             _ => return,
         }
         event.prevent_default();
@@ -73,7 +80,7 @@ fn row(page: Page, at: usize, request: &RequestRow, age: u64, is_tab_stop: bool)
                 class=dom::classes("ask", &modifiers)
                 tabindex={if is_tab_stop { "0" } else { "-1" }}
                 aria-current=request.is_selected.then_some("true")
-                on:click=move |_| select_row(page, at)
+                on:click=move |_| select_row(cx, at)
                 on:keydown=on_key
             >
                 <StateIcon state=state/>
@@ -86,10 +93,10 @@ fn row(page: Page, at: usize, request: &RequestRow, age: u64, is_tab_stop: bool)
     .into_any()
 }
 
-fn select_row(page: Page, row: usize) {
-    let id = page.store.network.with_untracked(|view| view.requests.get(row).map(|it| it.id));
+fn select_row(cx: NetworkContext, row: usize) {
+    let id = cx.store.network.with_untracked(|view| view.requests.get(row).map(|it| it.id));
     if let Some(id) = id {
-        page.select(Subject::Request(id));
+        cx.select(Subject::Request(id));
         dom::focus(&dom_id(row));
     }
 }

@@ -3,8 +3,10 @@
 use leptos::prelude::*;
 use smol_str::SmolStr;
 
+use super::NetworkContext;
+use crate::context::context;
 use crate::dom;
-use crate::page::{Centre, page};
+use crate::page::Centre;
 use crate::text::{label, t};
 use crate::widgets::IconButton;
 use orrery_i18n::{Lang, chrome, network};
@@ -19,20 +21,20 @@ pub fn RulesPanel(
     /// The node whose rules are expanded.
     expanded: RwSignal<Option<SmolStr>>,
 ) -> impl IntoView {
-    let page = page();
-    let rules = network_memo(page, move |view| {
+    let cx: NetworkContext = context();
+    let rules = network_memo(cx, move |view| {
         expanded.with(|node| node.as_ref().and_then(|node| view.rules_of(node).cloned()))
     });
     let chains = move || match rules.get().filter(|rules| !rules.chains.is_empty()) {
-        Some(rules) => list(rules, page.lang.get()),
-        None => network::RULES_NONE[page.lang.get()].into_any(),
+        Some(rules) => list(rules, cx.lang.get()),
+        None => network::RULES_NONE[cx.lang.get()].into_any(),
     };
     move || {
         let node = expanded.get()?;
         Some(view! {
             <section class="net__reader">
                 <header>
-                    <h3>{move || network::rules_of_node(&node).plain(page.lang.get())}</h3>
+                    <h3>{move || network::rules_of_node(&node).plain(cx.lang.get())}</h3>
                     <IconButton
                         icon="close"
                         label=label(&chrome::CLOSE)
@@ -85,17 +87,17 @@ pub fn MatchedRules(
     /// The step's content; only a routing step renders anything.
     content: StepContent,
 ) -> impl IntoView {
-    let page = page();
+    let cx: NetworkContext = context();
     let StepContent::Hop(HopStep::Forwarded(node, hits)) = content else {
         return ().into_any();
     };
-    let rules = network_memo(page, move |view| view.rules_of(&node).cloned());
+    let rules = network_memo(cx, move |view| view.rules_of(&node).cloned());
     let hit = |rule: SmolStr| view! { <li>{rule.to_string()}</li> };
     view! {
         <div class="met">
             {move || {
-                let rules = rules.get().filter(|_| page.centre.get() == Centre::Network);
-                rules.map(|rules| list(rules, page.lang.get()))
+                let rules = rules.get().filter(|_| cx.centre.get() == Centre::Network);
+                rules.map(|rules| list(rules, cx.lang.get()))
             }}
             <details>
                 <summary>{t(&network::MATCHED_RULES)}</summary>

@@ -2,10 +2,11 @@
 
 use leptos::prelude::*;
 
+use super::NetworkContext;
 use super::{Trace, network_memo};
+use crate::context::context;
 use crate::derived::memo;
 use crate::icons::Icon;
-use crate::page::{Page, page};
 use crate::text::t;
 use crate::widgets::Button;
 use orrery_i18n::{chrome, network as texts, traffic};
@@ -18,13 +19,13 @@ const EXAMPLE: &str = "caller";
 
 #[component]
 pub fn Service() -> impl IntoView {
-    let page = page();
-    let service = network_memo(page, |view| view.service.clone());
+    let cx: NetworkContext = context();
+    let service = network_memo(cx, |view| view.service.clone());
     // An API server that runs always has the Service `kubernetes`.
     let is_unreadable =
-        network_memo(page, |view| view.services.is_empty() && !view.columns.is_empty());
+        network_memo(cx, |view| view.services.is_empty() && !view.columns.is_empty());
     let content = move || match service.get() {
-        Some(service) => (sheet(page, &service), dns(&service.id)).into_any(),
+        Some(service) => (sheet(cx, &service), dns(&service.id)).into_any(),
         None if is_unreadable.get() => view! {
             <div class="net__sheet net__sheet--none">
                 <h3>{t(&texts::UNREADABLE)}</h3>
@@ -34,9 +35,9 @@ pub fn Service() -> impl IntoView {
         None => view! {
             <div class="net__sheet net__sheet--none">
                 <h3>{t(&texts::EMPTY)}</h3>
-                <Show when=move || !page.mode.has_lesson()>
+                <Show when=move || !cx.mode.has_lesson()>
                     <p>{t(&texts::EMPTY_HINT)}</p>
-                    <Button icon="play" on_click=move |_| run_example(page)>
+                    <Button icon="play" on_click=move |_| run_example(cx)>
                         {t(&chrome::EMPTY_CLUSTER_ACTION)}
                     </Button>
                 </Show>
@@ -47,8 +48,8 @@ pub fn Service() -> impl IntoView {
     view! { <div class="net__service">{content}</div> }
 }
 
-fn sheet(page: Page, service: &ServiceSheet) -> AnyView {
-    let lang = page.lang.get();
+fn sheet(cx: NetworkContext, service: &ServiceSheet) -> AnyView {
+    let lang = cx.lang.get();
     let is_alias = service.kind == "ExternalName";
     let endpoints = texts::ready_of(service.ready, service.endpoints).text(lang);
     let facts = [
@@ -60,17 +61,17 @@ fn sheet(page: Page, service: &ServiceSheet) -> AnyView {
     ];
     let facts = facts.into_iter().filter(|(_, value)| !value.is_empty());
     let facts = facts.map(|(name, value)| view! { <dt>{name}</dt><dd>{value}</dd> }).collect_view();
-    let policies = (!service.policies.is_empty()).then(|| policies(page, &service.policies));
+    let policies = (!service.policies.is_empty()).then(|| policies(cx, &service.policies));
     let color = format!("--owner:var(--owner-{})", service.slot.unwrap_or(7));
     view! {
         <div class="net__sheet" style=color>
             <h3>
                 <small>{texts::SERVICE[lang]}</small>" "
-                {link(page, service.id.clone(), service.id.name.to_string())}" "
+                {link(cx, service.id.clone(), service.id.name.to_string())}" "
                 <small>{service.kind.to_string()}</small>
             </h3>
             <dl>{facts}{policies}</dl>
-            {ingresses(page, service.id.clone())}
+            {ingresses(cx, service.id.clone())}
         </div>
     }
     .into_any()
@@ -91,8 +92,8 @@ fn dns(id: &ObjectId) -> AnyView {
 }
 
 /// Renders the clients that NetworkPolicies allow to reach the Service's pods.
-fn policies(page: Page, policies: &[IngressPolicy]) -> AnyView {
-    let lang = page.lang.get();
+fn policies(cx: NetworkContext, policies: &[IngressPolicy]) -> AnyView {
+    let lang = cx.lang.get();
     let peers = policies.iter().flat_map(|policy| &policy.allowed_peers);
     let mut verdicts: Vec<_> = peers.map(|peer| ("check", peer.to_string())).collect();
     if policies.iter().any(|policy| policy.allows_all) {
@@ -105,7 +106,7 @@ fn policies(page: Page, policies: &[IngressPolicy]) -> AnyView {
     let verdict = |(icon, who): (&'static str, String)| {
         view! { <span data-verdict=icon><Icon name=icon/>{who}</span> }
     };
-    let links = policies.iter().map(|it| link(page, it.policy.clone(), it.policy.name.to_string()));
+    let links = policies.iter().map(|it| link(cx, it.policy.clone(), it.policy.name.to_string()));
     view! {
         <dt>{texts::ALLOWED[lang]}</dt>
         <dd class="net__guards">
@@ -117,39 +118,39 @@ fn policies(page: Page, policies: &[IngressPolicy]) -> AnyView {
     .into_any()
 }
 
-fn link(page: Page, id: ObjectId, text: String) -> AnyView {
-    let select = move |_| page.select(id.clone().into());
+fn link(cx: NetworkContext, id: ObjectId, text: String) -> AnyView {
+    let select = move |_| cx.select(id.clone().into());
     view! { <button type="button" class="net__link" on:click=select>{text}</button> }.into_any()
 }
 
 /// Renders the Ingresses that route to a Service, each with its address.
-fn ingresses(page: Page, service: ObjectId) -> impl IntoView {
+fn ingresses(cx: NetworkContext, service: ObjectId) -> impl IntoView {
     let found = memo(move || {
-        page.store.revision.track();
-        let lang = page.lang.get();
-        page.store.picture.with_value(|picture| {
+        cx.store.revision.track();
+        let lang = cx.lang.get();
+        cx.store.picture.with_value(|picture| {
             let routing = picture.objects.values().filter(|it| it.targets.contains(&service));
             let named = routing
                 .map(|it| (it.id.clone(), texts::ingress_at(&it.id.name, &it.note).plain(lang)));
             named.collect::<Vec<_>>()
         })
     });
-    move || found.get().into_iter().map(|(id, text)| link(page, id, text)).collect_view()
+    move || found.get().into_iter().map(|(id, text)| link(cx, id, text)).collect_view()
 }
 
 /// The button that sends the Service requests from a pod.
 #[component]
 pub fn SendButton() -> impl IntoView {
-    let page = page();
-    let only_connects = network_memo(page, |view| Some(view.service.as_ref()?.only_connects));
+    let cx: NetworkContext = context();
+    let only_connects = network_memo(cx, |view| Some(view.service.as_ref()?.only_connects));
     let label = move || match only_connects.get() {
-        Some(true) => traffic::open_connections(REQUEST_COUNT).text(page.lang.get()),
-        _ => texts::send_test_requests(page.lang.get()),
+        Some(true) => traffic::open_connections(REQUEST_COUNT).text(cx.lang.get()),
+        _ => texts::send_test_requests(cx.lang.get()),
     };
     let send = move |_: web_sys::MouseEvent| {
-        if let Some(service) = page.store.network.with_untracked(|view| view.service.clone()) {
-            page.network.chosen.set(Some(service.id));
-            page.run_command(Intent::Run(service.send_command));
+        if let Some(service) = cx.store.network.with_untracked(|view| view.service.clone()) {
+            cx.network.chosen.set(Some(service.id));
+            cx.run_command(Intent::Run(service.send_command));
         }
     };
     view! {
@@ -160,10 +161,10 @@ pub fn SendButton() -> impl IntoView {
 }
 
 /// Opens the example, applies it and starts playback.
-fn run_example(page: Page) {
-    if let Some(example) = page.store.example(EXAMPLE) {
-        page.editor.files.open(example.file.clone(), example.text.clone());
-        page.send(Intent::Apply { file: example.file, text: example.text });
-        page.send(Intent::Play);
+fn run_example(cx: NetworkContext) {
+    if let Some(example) = cx.store.example(EXAMPLE) {
+        cx.editor.files.open(example.file.clone(), example.text.clone());
+        cx.send(Intent::Apply { file: example.file, text: example.text });
+        cx.send(Intent::Play);
     }
 }

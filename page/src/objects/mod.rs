@@ -4,10 +4,10 @@ use std::collections::BTreeSet;
 
 use leptos::prelude::*;
 
-use super::page::{Page, page};
 use super::text::{Message, StateIcon, label, t};
 use super::widgets::treegrid::{Cells, RowKey};
 use super::widgets::{Empty, TreeGrid};
+use crate::context::{Context, context};
 use crate::derived::memo;
 use orrery_i18n::{chrome, cluster, dashboards, panels};
 use orrery_view::object::{Leaf, NodeKey, tree_rows};
@@ -25,10 +25,10 @@ const HEADERS: &[Message] = &[
 
 #[component]
 pub fn Objects() -> impl IntoView {
-    let page = page();
+    let cx: Context = context();
     // Cluster-scoped objects start collapsed: the list is long and rarely needed.
     let closed = RwSignal::new(BTreeSet::from([NodeKey::Namespace("".into())]));
-    let leaves = memo(move || leaves(page));
+    let leaves = memo(move || leaves(cx));
     let rows = memo(move || {
         let closed: Vec<NodeKey> = closed.get().into_iter().collect();
         leaves.with(|leaves| tree_rows(leaves, &closed))
@@ -52,9 +52,9 @@ pub fn Objects() -> impl IntoView {
 }
 
 /// Returns every object in the tree. Tracks additions and removals, but not status changes.
-fn leaves(page: Page) -> Vec<Leaf> {
-    let objects = page.store.objects;
-    let pods = page.store.pods;
+fn leaves(cx: Context) -> Vec<Leaf> {
+    let objects = cx.store.objects;
+    let pods = cx.store.pods;
     let object = |id: ObjectId| {
         let owner = objects.cell(&id)?.with_untracked(|object| object.owner.clone());
         Some(Leaf { key: NodeKey::Object(id.clone()), id, owner })
@@ -73,29 +73,29 @@ impl RowKey for NodeKey {
         self.text()
     }
 
-    fn subject(&self, page: Page) -> Option<(Subject, String)> {
+    fn subject(&self, cx: Context) -> Option<(Subject, String)> {
         match self {
             NodeKey::Namespace(_) => None,
             NodeKey::Object(id) => Some((id.clone().into(), id.name.to_string())),
             NodeKey::Pod(id) => {
-                let pod = page.store.pods.cell(id)?.get_untracked();
+                let pod = cx.store.pods.cell(id)?.get_untracked();
                 Some((pod.subject(), pod.name.to_string()))
             }
         }
     }
 
-    fn cells(&self, page: Page) -> Cells {
+    fn cells(&self, cx: Context) -> Cells {
         match self {
-            NodeKey::Namespace(name) => namespace_cells(page, name.to_string()),
-            NodeKey::Object(id) => object_cells(page, id),
-            NodeKey::Pod(id) => pod_cells(page, id),
+            NodeKey::Namespace(name) => namespace_cells(cx, name.to_string()),
+            NodeKey::Object(id) => object_cells(cx, id),
+            NodeKey::Pod(id) => pod_cells(cx, id),
         }
     }
 }
 
-fn namespace_cells(page: Page, name: String) -> Cells {
+fn namespace_cells(cx: Context, name: String) -> Cells {
     let shown = move || match name.as_str() {
-        "" => panels::CLUSTER_SCOPE[page.lang.get()].to_string(),
+        "" => panels::CLUSTER_SCOPE[cx.lang.get()].to_string(),
         name => name.to_string(),
     };
     Cells {
@@ -104,8 +104,8 @@ fn namespace_cells(page: Page, name: String) -> Cells {
     }
 }
 
-fn object_cells(page: Page, id: &ObjectId) -> Cells {
-    let Some(cell) = page.store.objects.cell(id).map(RwSignal::from) else {
+fn object_cells(cx: Context, id: &ObjectId) -> Cells {
+    let Some(cell) = cx.store.objects.cell(id).map(RwSignal::from) else {
         return Cells { name: ().into_any(), rest: Vec::new() };
     };
     let kind = id.kind.to_string();
@@ -142,8 +142,8 @@ fn object_cells(page: Page, id: &ObjectId) -> Cells {
     }
 }
 
-fn pod_cells(page: Page, id: &PodId) -> Cells {
-    let Some(cell) = page.store.pods.cell(id).map(RwSignal::from) else {
+fn pod_cells(cx: Context, id: &PodId) -> Cells {
+    let Some(cell) = cx.store.pods.cell(id).map(RwSignal::from) else {
         return Cells { name: ().into_any(), rest: Vec::new() };
     };
     let (name, slot) = cell.with_untracked(|pod| (pod.name.to_string(), pod.owner.slot));
@@ -159,7 +159,7 @@ fn pod_cells(page: Page, id: &PodId) -> Cells {
         view! { <span class="with-look"><StateIcon state=state/><span>{text}</span></span> };
     let id = id.clone();
     let style = move || {
-        let shade = page.store.rollouts.with(|it| it.revision(&id)).map_or(0, |it| it.shade);
+        let shade = cx.store.rollouts.with(|it| it.revision(&id)).map_or(0, |it| it.shade);
         format!("--owner:var(--owner-{})", color(slot, shade))
     };
     Cells {

@@ -2,12 +2,14 @@
 
 use leptos::prelude::*;
 
+use super::PanelContext;
 use super::{blocks, panel_memo, prose};
+use crate::context::context;
 use crate::derived::memo;
 use crate::dom;
 use crate::icons::Icon;
 use crate::inspector::{close_button, readiness};
-use crate::page::{Centre, Page, page};
+use crate::page::Centre;
 use orrery_i18n::{application as texts, inspector, story};
 use orrery_ui_model::intent::Intent;
 use orrery_ui_model::panel::{Block, Panel, Topic};
@@ -31,17 +33,17 @@ pub fn application() -> Application {
     expect_context()
 }
 
-pub fn provide(page: Page) {
-    let panel = panel_memo(page, move || {
-        let is_wanted = page.centre.get() != Centre::Raft
-            && !page.mode.has_lesson()
-            && !page.store.clock.with(|clock| clock.booting);
+pub fn provide(cx: PanelContext) {
+    let panel = panel_memo(cx, move || {
+        let is_wanted = cx.centre.get() != Centre::Raft
+            && !cx.mode.has_lesson()
+            && !cx.store.clock.with(|clock| clock.booting);
         is_wanted.then_some(Topic::Application)
     });
     let exists = memo(move || panel.with(|it| !it.blocks.is_empty()));
     let count = memo(move || match panel.with(|it| it.problems().count()) {
         0 => String::new(),
-        count => texts::count(count, page.lang.get()),
+        count => texts::count(count, cx.lang.get()),
     });
     let only_workload = memo(move || {
         panel.with(|panel| {
@@ -55,51 +57,49 @@ pub fn provide(page: Page) {
     });
     provide_context(Application { panel, only_workload, exists, count });
     Effect::new(move || {
-        if page.selected.with(Option::is_none) {
-            page.inspector.reset();
+        if cx.selected.with(Option::is_none) {
+            cx.inspector.reset();
         }
     });
     Effect::new(move || {
         // An embed gives the room back to its picture once the problems are gone.
-        if page.selected.with(Option::is_some)
-            || page.mode.is_embed() && count.with(String::is_empty)
-        {
-            page.layout.wants_overview.set(false);
+        if cx.selected.with(Option::is_some) || cx.mode.is_embed() && count.with(String::is_empty) {
+            cx.layout.wants_overview.set(false);
         }
     });
 }
 
-fn open(page: Page) {
-    page.send(Intent::Select(None));
-    page.show_details();
+fn open(cx: PanelContext) {
+    cx.send(Intent::Select(None));
+    cx.show_details();
     dom::focus_soon(ID);
 }
 
 pub fn overview() -> AnyView {
-    let page = page();
+    let cx: PanelContext = context();
     let panel = application().panel;
     view! {
         <div class="inspector application" id=ID tabindex="-1">
-            <div class="application__close">{close_button(page)}</div>
-            <div class="info-panel">{move || blocks::all(page, panel.get().blocks)}</div>
-            {crate::story::list::list(page)}
+            <div class="application__close">{close_button(cx.to())}</div>
+            <div class="info-panel">{move || blocks::all(cx, panel.get().blocks)}</div>
+            {crate::story::list::list(cx.to())}
         </div>
     }
     .into_any()
 }
 
 /// Renders the list of workloads, each of which opens its details.
-pub(super) fn workloads(page: Page, ids: Vec<ObjectId>) -> AnyView {
-    let lang = page.lang.get();
+pub(super) fn workloads(cx: PanelContext, ids: Vec<ObjectId>) -> AnyView {
+    let lang = cx.lang.get();
     let advice = ids.iter().any(|id| id.keeps_pods()).then_some(inspector::SELECT_WORKLOAD[lang]);
     let row = |id: ObjectId| {
-        let slot = page.store.objects.cell(&id).and_then(|it| it.with_untracked(|it| it.slot));
+        let slot = cx.store.objects.cell(&id).and_then(|it| it.with_untracked(|it| it.slot));
         let style = slot.map(|slot| format!("--owner:var(--owner-{slot})"));
         let name = id.name.to_string();
         let kind = format!("{} · {}", story::kind_name(&id.kind, lang), id.namespace);
-        let ready = readiness(page, &id);
+        let ready = readiness(cx.to(), &id);
         let select = move |_| {
-            page.select(id.clone().into());
+            cx.select(id.clone().into());
             dom::focus_soon(ID);
         };
         view! {
@@ -114,18 +114,18 @@ pub(super) fn workloads(page: Page, ids: Vec<ObjectId>) -> AnyView {
 
 /// Renders the link from a selection's details to the overview. It counts the problems, if any.
 pub fn overview_link() -> AnyView {
-    let page = page();
+    let cx: PanelContext = context();
     let Application { exists, count, .. } = application();
     let text = move || match count.get() {
-        count if count.is_empty() => texts::TITLE[page.lang.get()].to_owned(),
+        count if count.is_empty() => texts::TITLE[cx.lang.get()].to_owned(),
         count => count,
     };
     view! {
         <button
             type="button"
             class="application__link"
-            hidden=move || page.mode.is_embed() || !exists.get()
-            on:click=move |_| open(page)
+            hidden=move || cx.mode.is_embed() || !exists.get()
+            on:click=move |_| open(cx)
         >
             {text}
         </button>
@@ -135,13 +135,13 @@ pub fn overview_link() -> AnyView {
 
 /// One line that counts the problems and opens them. While `is_redundant`, it only announces them.
 pub fn problem_line(is_redundant: Memo<bool>) -> AnyView {
-    let page = page();
+    let cx: PanelContext = context();
     let Application { panel, count, .. } = application();
     let worst = memo(move || {
         panel.with(|it| it.problems().next().map(|head| head.title.clone()).unwrap_or_default())
     });
     let is_shown = memo(move || !is_redundant.get() && !count.with(String::is_empty));
-    let click = move |_| open(page);
+    let click = move |_| open(cx);
     let line = move || {
         is_shown.get().then(|| {
             view! {

@@ -5,8 +5,9 @@
 
 use leptos::prelude::*;
 
+use super::PanelContext;
 use crate::close_up::zoom;
-use crate::page::{LayoutPanel, Page};
+use crate::page::LayoutPanel;
 use crate::text::StateIcon;
 use crate::toasts::offer_play;
 use orrery_i18n::dashboards;
@@ -19,28 +20,28 @@ use orrery_view::editor::{Caret, FileView, replace_image};
 const TIP_MAX: usize = 400;
 
 /// Renders blocks in a vertical stack.
-pub fn all(page: Page, blocks: Vec<Block>) -> AnyView {
-    blocks.into_iter().map(|one| block(page, one)).collect_view().into_any()
+pub fn all(cx: PanelContext, blocks: Vec<Block>) -> AnyView {
+    blocks.into_iter().map(|one| block(cx, one)).collect_view().into_any()
 }
 
-fn block(page: Page, block: Block) -> AnyView {
+fn block(cx: PanelContext, block: Block) -> AnyView {
     match block {
-        Block::Headline(it) => head(page, it, &[]),
+        Block::Headline(it) => head(cx, it, &[]),
         Block::Problem(it, missing) => {
-            view! { <article class="application__problem">{head(page, it, &missing)}</article> }
+            view! { <article class="application__problem">{head(cx, it, &missing)}</article> }
                 .into_any()
         }
-        Block::Workloads(ids) => super::application::workloads(page, ids),
-        Block::Rollout(it) => super::rollout::bar(page, it),
-        Block::Suggestions(advice, buttons) => suggestions(page, advice, buttons),
+        Block::Workloads(ids) => super::application::workloads(cx, ids),
+        Block::Rollout(it) => super::rollout::bar(cx, it),
+        Block::Suggestions(advice, buttons) => suggestions(cx, advice, buttons),
         Block::Note(text) => view! { <p class="info-panel__note">{prose(&text)}</p> }.into_any(),
         Block::Title(title, command) => view! {
             <header class="info-panel__title"><h2>{title}</h2><code>{command}</code></header>
         }
         .into_any(),
-        Block::Table(headers, rows) => table(page, headers, rows),
+        Block::Table(headers, rows) => table(cx, headers, rows),
         Block::Lines(lines) => {
-            let line = |cells: [Cell; 3]| view! { <li>{cells.map(|it| cell(page, it))}</li> };
+            let line = |cells: [Cell; 3]| view! { <li>{cells.map(|it| cell(cx, it))}</li> };
             view! { <ul class="info-panel__lines">{lines.into_iter().map(line).collect_view()}</ul> }
                 .into_any()
         }
@@ -52,14 +53,14 @@ fn block(page: Page, block: Block) -> AnyView {
                 .into_any()
         }
         Block::Gauge(it) => gauge(it),
-        Block::Form(it) => super::form::form(page, *it),
+        Block::Form(it) => super::form::form(cx, *it),
         Block::Columns(columns) => {
-            let column = |blocks| view! { <div class="info-panel">{all(page, blocks)}</div> };
+            let column = |blocks| view! { <div class="info-panel">{all(cx, blocks)}</div> };
             let columns = columns.into_iter().map(column).collect_view();
             view! { <div class="info-panel__columns">{columns}</div> }.into_any()
         }
         Block::Card(blocks) => {
-            view! { <article class="info-panel info-panel--card">{all(page, blocks)}</article> }
+            view! { <article class="info-panel info-panel--card">{all(cx, blocks)}</article> }
                 .into_any()
         }
     }
@@ -75,7 +76,7 @@ pub fn prose(text: &str) -> AnyView {
 }
 
 fn head(
-    page: Page,
+    cx: PanelContext,
     Headline { state, title, text, message: output, buttons }: Headline,
     list: &[String],
 ) -> AnyView {
@@ -91,18 +92,18 @@ fn head(
                 {(!items.is_empty()).then(|| view! { <ul>{items}</ul> })}
                 {(!output.is_empty()).then(|| view! { <samp>{output}</samp> })}
             </div>
-            {button_row(page, buttons, !list.is_empty())}
+            {button_row(cx, buttons, !list.is_empty())}
         </div>
     }
     .into_any()
 }
 
-fn suggestions(page: Page, advice: String, buttons: Vec<(String, ButtonAction)>) -> AnyView {
+fn suggestions(cx: PanelContext, advice: String, buttons: Vec<(String, ButtonAction)>) -> AnyView {
     let is_advised = !advice.is_empty();
     view! {
         <section class="inspector__section application__next">
-            <h3>{orrery_i18n::application::NEXT[page.lang.get()]}</h3>
-            {button_row(page, buttons, is_advised)}
+            <h3>{orrery_i18n::application::NEXT[cx.lang.get()]}</h3>
+            {button_row(cx, buttons, is_advised)}
             {is_advised.then(|| view! { <p>{advice}</p> })}
         </section>
     }
@@ -110,28 +111,36 @@ fn suggestions(page: Page, advice: String, buttons: Vec<(String, ButtonAction)>)
 }
 
 /// Renders a button. Its tooltip is the command that it runs.
-fn button(page: Page, class: &'static str, (label, action): (String, ButtonAction)) -> AnyView {
+fn button(
+    cx: PanelContext,
+    class: &'static str,
+    (label, action): (String, ButtonAction),
+) -> AnyView {
     let command = action.command().map(|line| orrery_i18n::shorten(line, TIP_MAX));
-    let click = move |_| press(page, action.clone());
+    let click = move |_| press(cx, action.clone());
     view! { <button type="button" class=class data-tip=command on:click=click>{label}</button> }
         .into_any()
 }
 
-fn button_row(page: Page, buttons: Vec<(String, ButtonAction)>, has_primary: bool) -> AnyView {
+fn button_row(
+    cx: PanelContext,
+    buttons: Vec<(String, ButtonAction)>,
+    has_primary: bool,
+) -> AnyView {
     let class =
         |at: usize| if has_primary && at == 0 { "button button--primary" } else { "button" };
-    let all = buttons.into_iter().enumerate().map(|(at, it)| button(page, class(at), it));
+    let all = buttons.into_iter().enumerate().map(|(at, it)| button(cx, class(at), it));
     view! { <div class="info-panel__buttons">{all.collect_view()}</div> }.into_any()
 }
 
-fn table(page: Page, headers: Vec<String>, rows: Vec<Vec<Cell>>) -> AnyView {
+fn table(cx: PanelContext, headers: Vec<String>, rows: Vec<Vec<Cell>>) -> AnyView {
     let head = |name: String| {
         let is_hidden = name.is_empty();
-        let name = if is_hidden { dashboards::ACTIONS[page.lang.get()].to_owned() } else { name };
+        let name = if is_hidden { dashboards::ACTIONS[cx.lang.get()].to_owned() } else { name };
         view! { <th scope="col"><span class:unseen=is_hidden>{name}</span></th> }
     };
     let row = |cells: Vec<Cell>| {
-        let cells = cells.into_iter().map(|it| view! { <td>{cell(page, it)}</td> });
+        let cells = cells.into_iter().map(|it| view! { <td>{cell(cx, it)}</td> });
         view! { <tr>{cells.collect_view()}</tr> }
     };
     view! {
@@ -145,7 +154,7 @@ fn table(page: Page, headers: Vec<String>, rows: Vec<Vec<Cell>>) -> AnyView {
     .into_any()
 }
 
-pub(super) fn cell(page: Page, cell: Cell) -> AnyView {
+pub(super) fn cell(cx: PanelContext, cell: Cell) -> AnyView {
     match cell {
         Cell::Text(text) => view! { <span>{text}</span> }.into_any(),
         Cell::Error(text) => view! { <samp>{text}</samp> }.into_any(),
@@ -153,8 +162,8 @@ pub(super) fn cell(page: Page, cell: Cell) -> AnyView {
             view! { <span class="with-look"><StateIcon state=Signal::stored(state)/>{status}</span> }
                 .into_any()
         }
-        Cell::Link(text, action) => button(page, "info-panel__link", (text, action)),
-        Cell::Buttons(all) => button_row(page, all, false),
+        Cell::Link(text, action) => button(cx, "info-panel__link", (text, action)),
+        Cell::Buttons(all) => button_row(cx, all, false),
     }
 }
 
@@ -181,57 +190,55 @@ fn gauge(Gauge { title, bars, line, axis }: Gauge) -> AnyView {
     .into_any()
 }
 
-fn press(page: Page, press: ButtonAction) {
+fn press(cx: PanelContext, press: ButtonAction) {
     match press {
-        ButtonAction::Why(id) => crate::inspector::show_why(page, id),
-        ButtonAction::SendUsers(workload) => crate::traffic::send_users(page, workload),
-        ButtonAction::Send(Intent::Zoom(Some(pod))) => zoom(page, pod),
-        ButtonAction::AskImages(id, images) => page.act(MenuAction::AskImages(id, images)),
+        ButtonAction::Why(id) => crate::inspector::show_why(cx.to(), id),
+        ButtonAction::SendUsers(workload) => crate::traffic::send_users(cx.to(), workload),
+        ButtonAction::Send(Intent::Zoom(Some(pod))) => zoom(cx.to(), pod),
+        ButtonAction::AskImages(id, images) => cx.act(MenuAction::AskImages(id, images)),
         ButtonAction::EditImages { replaced, loaded, command } => {
-            edit_images(page, &replaced, loaded);
-            self::press(page, ButtonAction::Send(command));
+            edit_images(cx, &replaced, loaded);
+            self::press(cx, ButtonAction::Send(command));
         }
         ButtonAction::Edit(name) => {
-            if let Some((name, text)) = page.editor.files.all().into_iter().find(|it| it.0 == name)
-            {
-                page.editor.files.put(name, text);
+            if let Some((name, text)) = cx.editor.files.all().into_iter().find(|it| it.0 == name) {
+                cx.editor.files.put(name, text);
             }
-            page.layout.wants_overview.set(false);
-            page.focus_editor(Caret { line: 1, col: 1 });
+            cx.layout.wants_overview.set(false);
+            cx.focus_editor(Caret { line: 1, col: 1 });
         }
-        ButtonAction::Send(Intent::Select(Some(subject))) => page.select(subject),
+        ButtonAction::Send(Intent::Select(Some(subject))) => cx.select(subject),
         ButtonAction::Send(Intent::CreateCluster(spec)) => {
-            if let Some(workspace) = page.workspace.get_untracked() {
+            if let Some(workspace) = cx.workspace.get_untracked() {
                 workspace.new_cluster(spec);
             }
         }
         ButtonAction::Send(intent @ (Intent::Run(_) | Intent::Fault(_))) => {
-            page.act(MenuAction::Send(intent));
-            offer_play(page);
+            cx.act(MenuAction::Send(intent));
+            offer_play(*cx);
         }
-        ButtonAction::Send(intent) => page.act(MenuAction::Send(intent)),
+        ButtonAction::Send(intent) => cx.act(MenuAction::Send(intent)),
         ButtonAction::Open(file, line) => {
-            page.editor.files.put(file.name, file.text);
-            page.show_panel(LayoutPanel::Editor);
+            cx.editor.files.put(file.name, file.text);
+            cx.show_panel(LayoutPanel::Editor);
             // By the next frame the editor has the new text.
             request_animation_frame(move || {
-                page.editor.reveal.set(Some(Caret { line: line as u32, col: 1 }))
+                cx.editor.reveal.set(Some(Caret { line: line as u32, col: 1 }))
             });
         }
     }
 }
 
-fn edit_images(page: Page, replaced: &[(String, String)], loaded: Vec<String>) {
-    for (name, text) in page.editor.files.all() {
+fn edit_images(cx: PanelContext, replaced: &[(String, String)], loaded: Vec<String>) {
+    for (name, text) in cx.editor.files.all() {
         let changed =
             replaced.iter().fold(text.clone(), |it, (old, new)| replace_image(&it, old, new));
         if changed != text {
-            page.editor.files.put(name, changed);
+            cx.editor.files.put(name, changed);
         }
     }
     for image in loaded {
-        let drafts =
-            page.editor.files.all().into_iter().map(|(name, text)| FileView { name, text });
-        page.send(Intent::SetPullPolicy(image, drafts.collect()));
+        let drafts = cx.editor.files.all().into_iter().map(|(name, text)| FileView { name, text });
+        cx.send(Intent::SetPullPolicy(image, drafts.collect()));
     }
 }

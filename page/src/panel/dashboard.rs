@@ -2,11 +2,12 @@
 
 use leptos::prelude::*;
 
+use super::PanelContext;
 use super::{blocks, panel_memo};
+use crate::context::context;
 use crate::derived::memo;
 use crate::dom;
 use crate::objects::Objects;
-use crate::page::page;
 use crate::text::{label, t};
 use crate::url;
 use crate::widgets::Segmented;
@@ -31,9 +32,9 @@ fn index_of(name: &str) -> usize {
 
 #[component]
 pub fn Dashboard() -> impl IntoView {
-    let page = page();
+    let cx: PanelContext = context();
     let tab = RwSignal::new(index_of(&url::param("tab")));
-    let of_step = memo(move || page.store.focus.with(|it| it.tab.clone()));
+    let of_step = memo(move || cx.store.focus.with(|it| it.tab.clone()));
     Effect::new(move |before: Option<()>| {
         let name = of_step.get();
         // At first, the address chooses unless a lesson's step does.
@@ -43,7 +44,7 @@ pub fn Dashboard() -> impl IntoView {
     });
     let filter = RwSignal::new(Filter::default());
     let topic = move || TABS[tab.get()].2.map(|topic| topic(filter.get()));
-    let panel = panel_memo(page, topic);
+    let panel = panel_memo(cx, topic);
     let choices = memo(move || panel.with(|panel| panel.dropdowns.clone()));
     let choice =
         |(value, (_, text, _))| Choice { value, label: label(text), hint: Signal::default() };
@@ -79,9 +80,9 @@ pub fn Dashboard() -> impl IntoView {
                 <section
                     class="info-panel dashboard__sheet"
                     tabindex="0"
-                    aria-label=move || TABS[tab.get()].1[page.lang.get()]
+                    aria-label=move || TABS[tab.get()].1[cx.lang.get()]
                 >
-                    {move || blocks::all(page, panel.get().blocks)}
+                    {move || blocks::all(cx, panel.get().blocks)}
                 </section>
             </Show>
         </div>

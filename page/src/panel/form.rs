@@ -2,9 +2,11 @@
 
 use leptos::prelude::*;
 
+use super::PanelContext;
 use super::blocks::{self, cell};
 use super::panel_memo;
-use crate::page::{LayoutPanel, Page, page};
+use crate::context::context;
+use crate::page::LayoutPanel;
 use orrery_ui_model::actions::MenuAction;
 use orrery_ui_model::intent::Intent;
 use orrery_ui_model::panel::{Block, Form, FormField, Topic};
@@ -12,21 +14,21 @@ use orrery_ui_model::panel::{Block, Form, FormField, Topic};
 /// Renders the panel of the selection on the inspector's Summary tab, and on its Why tab if
 /// anything is assumed or overridden. `tab` is the selected tab.
 pub fn behavior(tab: Memo<&'static str>) -> AnyView {
-    let page = page();
-    let panel = panel_memo(page, move || {
-        page.selected.get().filter(|_| matches!(tab.get(), "why" | "summary")).map(Topic::Behavior)
+    let cx: PanelContext = context();
+    let panel = panel_memo(cx, move || {
+        cx.selected.get().filter(|_| matches!(tab.get(), "why" | "summary")).map(Topic::Behavior)
     });
     let shown = move || {
         let is_summary = tab.get() == "summary";
         let all = panel.get().blocks;
         let has_notes = all.first().is_some_and(|notes| *notes != Block::Columns(vec![Vec::new()]));
-        blocks::all(page, if has_notes || is_summary { all } else { Vec::new() })
+        blocks::all(cx, if has_notes || is_summary { all } else { Vec::new() })
     };
     view! { <div class="info-panel">{shown}</div> }.into_any()
 }
 
 /// Renders the facts and the form, folded.
-pub fn form(page: Page, form: Form) -> AnyView {
+pub fn form(cx: PanelContext, form: Form) -> AnyView {
     let Form { title, hint, buttons, object, fields, submit, write_profile, facts_title, facts } =
         form;
     let changed = StoredValue::new(Vec::<(String, String)>::new());
@@ -51,25 +53,25 @@ pub fn form(page: Page, form: Form) -> AnyView {
     };
     let id = object.clone();
     let on_write = move |_| {
-        page.send(Intent::WriteProfile(id.clone(), changed.get_value()));
-        page.show_panel(LayoutPanel::Editor);
+        cx.send(Intent::WriteProfile(id.clone(), changed.get_value()));
+        cx.show_panel(LayoutPanel::Editor);
     };
     let on_submit = move |event: web_sys::SubmitEvent| {
         event.prevent_default();
         let values = changed.get_value();
         if !values.is_empty() {
-            page.act(MenuAction::Send(Intent::Override(object.clone(), values)));
+            cx.act(MenuAction::Send(Intent::Override(object.clone(), values)));
         }
     };
     view! {
         <details class="fold behavior-facts">
             <summary>{facts_title}</summary>
-            {blocks::all(page, facts)}
+            {blocks::all(cx, facts)}
         </details>
         <details class="fold behavior">
             <summary>{title}</summary>
             <p class="info-panel__note">{hint}</p>
-            {cell(page, buttons)}
+            {cell(cx, buttons)}
             <form on:submit=on_submit>
                 {fields.into_iter().map(field).collect_view()}
                 <button class="button">{submit}</button>

@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 
-use crate::page::Page;
+use super::PanelContext;
 use orrery_i18n::{Lang, inspector as texts};
 use orrery_ui_model::panel::{PodGroup, RolloutBar, RolloutBounds};
 use orrery_view::rollout::color;
@@ -10,10 +10,10 @@ use orrery_view::rollout::color;
 /// Maximum number of cells. With more pods, each group is one stretch.
 const CELLS_MAX: u32 = 50;
 
-pub fn bar(page: Page, bar: RolloutBar) -> AnyView {
+pub fn bar(cx: PanelContext, bar: RolloutBar) -> AnyView {
     let RolloutBar { workload, title, groups, terminating, bounds } = bar;
-    let lang = page.lang.get();
-    let object = page.store.objects.cell(&workload);
+    let lang = cx.lang.get();
+    let object = cx.store.objects.cell(&workload);
     let slot = object.and_then(|it| it.with_untracked(|it| it.slot)).unwrap_or(0);
     let pods: u32 = groups.iter().map(|it| it.count).sum();
     let length = pods.max(bounds.map_or(1, |it| it.pods_max)).max(1);

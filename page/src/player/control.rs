@@ -2,22 +2,28 @@
 
 use leptos::prelude::*;
 
+use super::PlayerContext;
 use super::part;
 use crate::derived::memo;
 use crate::dom;
-use crate::page::{LayoutPanel, Page};
+use crate::page::LayoutPanel;
 use orrery_ui_model::intent::Intent;
 
 /// Renders the slider, which stands outside the text that scrolls.
-pub fn control(page: Page) -> impl IntoView {
-    let control = part(page, |view| view.control.clone());
+pub fn control(cx: PlayerContext) -> impl IntoView {
+    let control = part(cx, |view| view.control.clone());
     let stops = memo(move || control.get().map(|it| (it.name, it.stops)));
     let value = memo(move || control.get().map(|it| it.value).unwrap_or_default());
-    move || stops.get().map(|(name, stops)| slider(page, name, stops, value))
+    move || stops.get().map(|(name, stops)| slider(cx, name, stops, value))
 }
 
 /// Renders a slider over the values and commands in `stops`. The field now has `value`.
-fn slider(page: Page, name: String, stops: Vec<(String, String)>, value: Memo<String>) -> AnyView {
+fn slider(
+    cx: PlayerContext,
+    name: String,
+    stops: Vec<(String, String)>,
+    value: Memo<String>,
+) -> AnyView {
     let last = stops.len().saturating_sub(1);
     let stops = StoredValue::new(stops);
     let position = move || stops.with_value(|all| all.iter().position(|it| it.0 == value.get()));
@@ -28,10 +34,10 @@ fn slider(page: Page, name: String, stops: Vec<(String, String)>, value: Memo<St
     let set = move |event: web_sys::Event| {
         let at = event_target_value(&event).parse::<usize>().unwrap_or(0);
         let Some((_, command)) = stops.with_value(|all| all.get(at).cloned()) else { return };
-        page.send(Intent::Run(command));
-        page.send(Intent::Play);
+        cx.send(Intent::Run(command));
+        cx.send(Intent::Play);
         // A phone shows one panel, and the effect is on the map.
-        page.layout.panel.set(LayoutPanel::Centre);
+        cx.layout.panel.set(LayoutPanel::Centre);
     };
     view! {
         <div class="player__control">

@@ -12,9 +12,9 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 
+use crate::context::{context, feature_context};
 use crate::derived::memo;
 use crate::dom;
-use crate::page::{Page, page};
 use crate::text::t;
 use orrery_i18n::{course, player as texts};
 use orrery_ui_model::intent::Intent;
@@ -24,6 +24,15 @@ use orrery_view::player::{CheckView, Phase, PlayerAction, PlayerStep, PlayerView
 pub use footer::button;
 pub use panels::offer_replaced_file;
 pub use prose::{label, quoted_prose};
+
+feature_context! {
+    PlayerContext {
+        editor: crate::editor::EditorState,
+        learn: crate::learn::LearnState,
+        teaching: crate::teaching::Grades,
+        workspace: crate::workspace::WorkspaceState,
+    }
+}
 
 /// The parts of the player's view, each of which changes on its own.
 #[derive(Clone, Copy)]
@@ -50,17 +59,17 @@ const BODY: &str = ".player__body";
 /// A lesson's title and the index of one of its steps.
 type StepKey = (Bilingual, usize);
 
-pub fn act(page: Page, action: PlayerAction) {
-    if let (PlayerAction::Leave, Some(workspace)) = (&action, page.workspace.get_untracked()) {
+pub fn act(cx: PlayerContext, action: PlayerAction) {
+    if let (PlayerAction::Leave, Some(workspace)) = (&action, cx.workspace.get_untracked()) {
         workspace.store();
         // The lesson's cluster is the user's own from here on.
         workspace.before_lesson.set_value(None);
     }
-    page.send(Intent::Player(action));
+    cx.send(Intent::Player(action));
 }
 
 /// Performs an action, but asks first if that would discard what the learner has edited.
-fn navigate(page: Page, state: PlayerState, action: PlayerAction) {
+fn navigate(cx: PlayerContext, state: PlayerState, action: PlayerAction) {
     let step = state.step.get_untracked();
     let position = state.position.get_untracked();
     // The step after a task continues from the solution's files. A second press is a yes.
@@ -71,57 +80,57 @@ fn navigate(page: Page, state: PlayerState, action: PlayerAction) {
     let discards =
         leaves_task || matches!(action, PlayerAction::Reset | PlayerAction::ShowSolution);
     let files = step.filter(|_| discards).map(|it| it.files);
-    let is_edited = |name: &String| page.editor.files.own_text(name).is_some();
+    let is_edited = |name: &String| cx.editor.files.own_text(name).is_some();
     let Some(name) = files.into_iter().flatten().find(is_edited) else {
-        return perform(page, state, action);
+        return perform(cx, state, action);
     };
-    let question = texts::may_replace_file(&name).brief(page.lang.get_untracked());
+    let question = texts::may_replace_file(&name).brief(cx.lang.get_untracked());
     let go_on = move || {
         // The learner may have left the step meanwhile.
         if state.position.try_get_untracked() == Some(position) {
-            page.editor.files.discard_edits(&name);
-            perform(page, state, action.clone());
+            cx.editor.files.discard_edits(&name);
+            perform(cx, state, action.clone());
         }
     };
-    page.toasts.offer(&question, Some((&texts::GO_ON, Arc::new(go_on))));
+    cx.toasts.offer(&question, Some((&texts::GO_ON, Arc::new(go_on))));
 }
 
 /// Performs an action, which can take a large cluster seconds.
-fn perform(page: Page, state: PlayerState, action: PlayerAction) {
-    act(page, action);
+fn perform(cx: PlayerContext, state: PlayerState, action: PlayerAction) {
+    act(cx, action);
     state.is_moving.set(true);
-    page.after_worker(Box::new(move || _ = state.is_moving.try_set(false)));
+    cx.after_worker(Box::new(move || _ = state.is_moving.try_set(false)));
 }
 
 /// Returns a memo of a part of the player's view.
-fn part<T>(page: Page, read: fn(&PlayerView) -> T) -> Memo<T>
+fn part<T>(cx: PlayerContext, read: fn(&PlayerView) -> T) -> Memo<T>
 where
     T: PartialEq + Default + Send + Sync + 'static,
 {
-    memo(move || page.store.lesson.with(|view| view.as_deref().map(read).unwrap_or_default()))
+    memo(move || cx.store.lesson.with(|view| view.as_deref().map(read).unwrap_or_default()))
 }
 
 #[component]
 pub fn Player() -> impl IntoView {
-    let page = page();
-    terms::download(page);
+    let cx: PlayerContext = context();
+    terms::download(cx);
     let state = PlayerState {
-        step: part(page, |view| Some(PlayerStep { checks: Vec::new(), ..view.step.clone() })),
-        checks: part(page, |view| view.step.checks.clone()),
-        position: part(page, |view| (view.current, view.total)),
-        in_exam: part(page, |view| view.is_exam),
-        can_hand_in: part(page, |view| view.is_graded && !view.is_exam && view.learner.is_empty()),
+        step: part(cx, |view| Some(PlayerStep { checks: Vec::new(), ..view.step.clone() })),
+        checks: part(cx, |view| view.step.checks.clone()),
+        position: part(cx, |view| (view.current, view.total)),
+        in_exam: part(cx, |view| view.is_exam),
+        can_hand_in: part(cx, |view| view.is_graded && !view.is_exam && view.learner.is_empty()),
         guess: RwSignal::new(String::new()),
         is_moving: RwSignal::new(false),
         asked_at: StoredValue::new(None),
     };
-    let title = part(page, |view| view.title.clone());
-    let headings = part(page, |view| view.headings.clone());
-    follow_step(page, state, title);
+    let title = part(cx, |view| view.title.clone());
+    let headings = part(cx, |view| view.headings.clone());
+    follow_step(cx, state, title);
     reveal_reason(state);
-    panels::reveal_cited_output(page);
+    panels::reveal_cited_output(cx);
     let earlier = move || {
-        let lang = page.lang.get();
+        let lang = cx.lang.get();
         let current = state.position.get().0;
         let item = |(at, heading): (usize, &Bilingual)| {
             view! {
@@ -131,7 +140,7 @@ pub fn Player() -> impl IntoView {
                         aria-current=(at == current).then_some("step")
                         aria-label=format!("{} {}", at + 1, lang.pick(heading))
                         data-tip=lang.pick(heading).clone()
-                        on:click=move |_| navigate(page, state, PlayerAction::GoTo(at))
+                        on:click=move |_| navigate(cx, state, PlayerAction::GoTo(at))
                     >
                         {at + 1}
                     </button>
@@ -142,9 +151,9 @@ pub fn Player() -> impl IntoView {
     };
     let heading = move || {
         let heading = headings.with(|all| all.get(state.position.get().0).cloned());
-        heading.map(|heading| label(heading[page.lang.get()].as_str()))
+        heading.map(|heading| label(heading[cx.lang.get()].as_str()))
     };
-    let is_narrated = move || page.store.interactive.with(Option::is_none);
+    let is_narrated = move || cx.store.interactive.with(Option::is_none);
     let is_asking =
         move || state.step.with(|it| Some(it.as_ref()?.phase)) == Some(Phase::Predicting);
     view! {
@@ -154,22 +163,22 @@ pub fn Player() -> impl IntoView {
             class:player--narrated=is_narrated
             aria-label=t(&course::PLAYER)
         >
-            {head::head(page, state, title)}
-            {head::learner(page)}
+            {head::head(cx, state, title)}
+            {head::learner(cx)}
             <div class="player__body" tabindex="0" aria-live=move || is_narrated().then_some("polite")>
                 <ol class="player__steps" hidden=move || state.position.get().1 == 1>{earlier}</ol>
                 <h3 id="player-heading" tabindex="-1">{heading}</h3>
-                {move || step::step(page, state)}
+                {move || step::step(cx, state)}
             </div>
-            {move || step::question(page, state)}
-            {control::control(page)}
-            <div class="player__foot">{move || footer::footer(page, state)}</div>
+            {move || step::question(cx, state)}
+            {control::control(cx)}
+            <div class="player__foot">{move || footer::footer(cx, state)}</div>
         </section>
     }
 }
 
 /// Sets the view that each step asks for, and moves the focus to what is new.
-fn follow_step(page: Page, state: PlayerState, title: Memo<Bilingual>) {
+fn follow_step(cx: PlayerContext, state: PlayerState, title: Memo<Bilingual>) {
     Effect::new(move |before: Option<Option<(StepKey, Phase, usize)>>| {
         // A lesson has no steps while its engine loads.
         let (current, _) = Some(state.position.get()).filter(|(_, total)| *total > 0)?;
@@ -182,9 +191,9 @@ fn follow_step(page: Page, state: PlayerState, title: Memo<Bilingual>) {
         let had_editor = matches!(document().query_selector(".page__editor :focus"), Ok(Some(_)));
         if is_new {
             state.guess.set(String::new());
-            panels::begin(page, &step);
+            panels::begin(cx, &step);
         } else if let Some(before) = before.as_ref().filter(|before| before.1 != step.phase) {
-            panels::change_phase(page, &step, before.1);
+            panels::change_phase(cx, &step, before.1);
         }
         let target = match &before {
             None => None,
@@ -205,7 +214,7 @@ fn follow_step(page: Page, state: PlayerState, title: Memo<Bilingual>) {
         let is_typing =
             before.is_some_and(|before| before.1 == Phase::Working) && step.phase == Phase::Done;
         // A narrated lesson also moves by itself and by the map's keys, so it is read out.
-        let keeps_focus = is_typing && !had_editor || !page.mode.is_interactive();
+        let keeps_focus = is_typing && !had_editor || !cx.mode.is_interactive();
         if let Some(target) = target {
             request_animation_frame(move || reveal(target, !keeps_focus));
         }

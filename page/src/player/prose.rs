@@ -4,8 +4,9 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 
+use super::PlayerContext;
 use super::terms::Terms;
-use crate::page::{LayoutPanel, Page};
+use crate::page::LayoutPanel;
 use orrery_i18n::{course, player};
 use orrery_view::player::prose::{ADDED, CODE, Inline, REMOVED, cells, inlines, is_rule};
 use orrery_view::player::{Phase, is_command, is_reading};
@@ -21,13 +22,13 @@ const CODE_CLASSES: [(&str, &str); 3] = [
 #[derive(Clone, Copy, Default)]
 struct Actions<'a> {
     /// The page that runs commands.
-    page: Option<Page>,
+    cx: Option<PlayerContext>,
     terms: Option<&'a Terms>,
 }
 
 /// Renders a text whose lines are paragraphs, list items, table rows and lines of code.
-pub fn prose(page: Page, text: &str, terms: Option<&Terms>) -> AnyView {
-    blocks(Actions { page: Some(page), terms }, text)
+pub fn prose(cx: PlayerContext, text: &str, terms: Option<&Terms>) -> AnyView {
+    blocks(Actions { cx: Some(cx), terms }, text)
 }
 
 /// Renders such a text outside its lesson, where no command can run.
@@ -39,7 +40,7 @@ fn blocks(actions: Actions<'_>, text: &str) -> AnyView {
     let lines: Vec<&str> = text.lines().collect();
     let blocks = lines.chunk_by(|a, b| cells(a).is_some() && cells(b).is_some());
     let block = |lines: &[&str]| match cells(lines[0]) {
-        Some(_) => table(actions.page, lines),
+        Some(_) => table(actions.cx, lines),
         None => paragraph(actions, lines[0]),
     };
     blocks.map(block).collect_view().into_any()
@@ -49,7 +50,7 @@ fn paragraph(actions: Actions<'_>, text: &str) -> AnyView {
     let code =
         CODE_CLASSES.iter().find_map(|(start, class)| Some((*class, text.strip_prefix(start)?)));
     let (class, content) = match (code, text.strip_prefix("- ")) {
-        (Some((class, code)), _) if is_command(code, true) => (class, command(actions.page, code)),
+        (Some((class, code)), _) if is_command(code, true) => (class, command(actions.cx, code)),
         (Some((class, code)), _) => (class, plain(Inline::Code(code))),
         (None, Some(item)) => ("prose__item", sentences(actions, item)),
         (None, None) => ("prose__text", sentences(actions, text)),
@@ -58,19 +59,19 @@ fn paragraph(actions: Actions<'_>, text: &str) -> AnyView {
 }
 
 /// Renders a paragraph's line, and below it the definition of one of its terms.
-fn sentences(Actions { page, terms }: Actions<'_>, text: &str) -> AnyView {
-    let Some(terms) = terms else { return line_with(page, text, &plain) };
+fn sentences(Actions { cx, terms }: Actions<'_>, text: &str) -> AnyView {
+    let Some(terms) = terms else { return line_with(cx, text, &plain) };
     let open = RwSignal::new(None);
-    (line_with(page, text, &|part| terms.mark(part, open)), terms.definition(open)).into_any()
+    (line_with(cx, text, &|part| terms.mark(part, open)), terms.definition(open)).into_any()
 }
 
-fn table(page: Option<Page>, lines: &[&str]) -> AnyView {
+fn table(cx: Option<PlayerContext>, lines: &[&str]) -> AnyView {
     let rows: Vec<Vec<&str>> = lines.iter().filter_map(|line| cells(line)).collect();
     let row = |(at, row): (usize, &Vec<&str>)| {
         let is_head = rows.get(at + 1).is_some_and(|below| is_rule(below));
         let cell = |text: &&str| match is_head && !text.is_empty() {
-            true => view! { <th scope="col">{line_with(page, text, &plain)}</th> }.into_any(),
-            false => view! { <td>{line_with(page, text, &plain)}</td> }.into_any(),
+            true => view! { <th scope="col">{line_with(cx, text, &plain)}</th> }.into_any(),
+            false => view! { <td>{line_with(cx, text, &plain)}</td> }.into_any(),
         };
         (!is_rule(row)).then(|| view! { <tr>{row.iter().map(cell).collect_view()}</tr> })
     };
@@ -79,14 +80,18 @@ fn table(page: Option<Page>, lines: &[&str]) -> AnyView {
 }
 
 /// Renders one line, in which a click on a command runs it.
-pub fn line(page: Page, text: &str) -> AnyView {
-    line_with(Some(page), text, &plain)
+pub fn line(cx: PlayerContext, text: &str) -> AnyView {
+    line_with(Some(cx), text, &plain)
 }
 
 /// Renders one line. `other` renders the parts that are neither commands nor links.
-fn line_with(page: Option<Page>, text: &str, other: &dyn Fn(Inline<'_>) -> AnyView) -> AnyView {
+fn line_with(
+    cx: Option<PlayerContext>,
+    text: &str,
+    other: &dyn Fn(Inline<'_>) -> AnyView,
+) -> AnyView {
     parts(text, &|part| match part {
-        Inline::Code(code) if is_command(code, false) => command(page, code),
+        Inline::Code(code) if is_command(code, false) => command(cx, code),
         Inline::Link { text, url } => {
             let text = text.to_owned();
             let url = url.to_owned();
@@ -111,8 +116,8 @@ fn parts(text: &str, render: &dyn Fn(Inline<'_>) -> AnyView) -> AnyView {
 }
 
 /// Renders a button that runs a command. A narrated lesson has already run its commands.
-fn command(page: Option<Page>, code: &str) -> AnyView {
-    let Some(page) = page.filter(|page| page.mode.is_interactive()) else {
+fn command(cx: Option<PlayerContext>, code: &str) -> AnyView {
+    let Some(cx) = cx.filter(|cx| cx.mode.is_interactive()) else {
         return plain(Inline::Code(code));
     };
     let text = whole_words(code);
@@ -121,31 +126,31 @@ fn command(page: Option<Page>, code: &str) -> AnyView {
         // Within a choice's label, the click must not also choose.
         event.prevent_default();
         let command = command.clone();
-        let Some(file) = overwritten_file(page, &command) else { return run_line(page, &command) };
-        let question = player::replaces_file(&file).brief(page.lang.get_untracked());
+        let Some(file) = overwritten_file(cx, &command) else { return run_line(cx, &command) };
+        let question = player::replaces_file(&file).brief(cx.lang.get_untracked());
         let replace = move || {
-            page.editor.files.discard_edits(&file);
-            run_line(page, &command);
+            cx.editor.files.discard_edits(&file);
+            run_line(cx, &command);
         };
-        page.toasts.offer(&question, Some((&player::REPLACE, Arc::new(replace))));
+        cx.toasts.offer(&question, Some((&player::REPLACE, Arc::new(replace))));
     };
-    let tip = course::PLAYER_RUN[page.lang.get_untracked()];
+    let tip = course::PLAYER_RUN[cx.lang.get_untracked()];
     view! { <button type="button" class="prose__command" data-tip=tip on:click=run>{text}</button> }
         .into_any()
 }
 
-fn run_line(page: Page, command: &str) {
-    match shows_on_map(page, command) {
-        true => page.layout.panel.set(LayoutPanel::Centre),
-        false => page.show_panel(LayoutPanel::Terminal),
+fn run_line(cx: PlayerContext, command: &str) {
+    match shows_on_map(cx, command) {
+        true => cx.layout.panel.set(LayoutPanel::Centre),
+        false => cx.show_panel(LayoutPanel::Terminal),
     }
-    page.run_command(crate::console::shells::lesson_intent(page, command.to_owned()));
+    cx.run_command(crate::console::shells::lesson_intent(cx.to(), command.to_owned()));
 }
 
 /// Returns the file into which a command redirects its output, if the editor has text in it.
-fn overwritten_file(page: Page, command: &str) -> Option<String> {
+fn overwritten_file(cx: PlayerContext, command: &str) -> Option<String> {
     let mut targets = command.split(" > ").skip(1).filter_map(|it| it.split([' ', ';']).next());
-    let files = page.editor.files.all();
+    let files = cx.editor.files.all();
     let has_text = |name: &&str| files.iter().any(|it| it.0 == *name && !it.1.trim().is_empty());
     targets.find(has_text).map(str::to_owned)
 }
@@ -160,10 +165,10 @@ fn whole_words(command: &str) -> AnyView {
 }
 
 /// Returns whether a command causes an action's effect, and only the map or the terminal fits.
-fn shows_on_map(page: Page, command: &str) -> bool {
-    let lesson = page.store.interactive.get_untracked();
+fn shows_on_map(cx: PlayerContext, command: &str) -> bool {
+    let lesson = cx.store.interactive.get_untracked();
     lesson.is_some_and(|it| it.step.is_action && it.step.phase == Phase::Working)
-        && page.layout.shows_one_panel()
+        && cx.layout.shows_one_panel()
         && !is_reading(command)
 }
 

@@ -2,23 +2,24 @@
 
 use leptos::prelude::*;
 
+use super::PlayerContext;
 use super::prose::{label, line, prose};
 use super::terms::Terms;
 use super::{PlayerState, act};
 use crate::icons::Icon;
-use crate::page::{Dialog, LayoutPanel, Page};
+use crate::page::{Dialog, LayoutPanel};
 use orrery_i18n::{Lang, course, exam, player, teaching};
 use orrery_view::player::{
     CheckView, GUESS_MAX, Outcome, Phase, PlayerAction, Prediction, StepTexts,
 };
 
 /// Renders the step. Only the checks' values change without rendering it again.
-pub fn step(page: Page, state: PlayerState) -> AnyView {
-    let lang = page.lang.get();
+pub fn step(cx: PlayerContext, state: PlayerState) -> AnyView {
+    let lang = cx.lang.get();
     let Some(step) = state.step.get() else { return ().into_any() };
     let texts = lang.pick(&step.texts);
-    let terms = Terms::new(page);
-    let explained = |text: &str| prose(page, text, Some(&terms));
+    let terms = Terms::new(cx);
+    let explained = |text: &str| prose(cx, text, Some(&terms));
     // The first use of a term is the one in the step's own text.
     let text = explained(&texts.text);
     let hint = |(at, hint): (usize, &String)| {
@@ -36,21 +37,21 @@ pub fn step(page: Page, state: PlayerState) -> AnyView {
     });
     let (current, total) = state.position.get();
     let is_last = is_done && current + 1 == total && total > 1;
-    let show_output = move |_| page.layout.panel.set(LayoutPanel::Terminal);
+    let show_output = move |_| cx.layout.panel.set(LayoutPanel::Terminal);
     let recap = (!texts.recap.is_empty()).then(|| {
-        view! { <div class="player__recap"><h4>{course::PLAYER_RECAP[lang]}</h4>{prose(page, &texts.recap, None)}</div> }
+        view! { <div class="player__recap"><h4>{course::PLAYER_RECAP[lang]}</h4>{prose(cx, &texts.recap, None)}</div> }
     });
     let error = step.error.as_ref().map(|error| format!("{} {error}", course::PLAYER_FAILED[lang]));
     // A task can be handed in while it is open, too.
     let is_task = !step.is_action && !texts.goals.is_empty() && step.phase != Phase::Playing;
     let hand_in = (state.can_hand_in.get() && (is_task || is_last)).then(|| view! {
-        <button type="button" class="player__hand-in" id="hand-in" on:click=move |_| page.dialog.set(Some(Dialog::HandIn))>
+        <button type="button" class="player__hand-in" id="hand-in" on:click=move |_| cx.dialog.set(Some(Dialog::HandIn))>
             {teaching::HAND_IN[lang]}
         </button>
     });
-    let skip = (step.phase == Phase::Working && !page.mode.is_embed()).then(|| {
+    let skip = (step.phase == Phase::Working && !cx.mode.is_embed()).then(|| {
         view! {
-            <button type="button" class="skip" on:click=move |_| page.layout.focus_terminal()>
+            <button type="button" class="skip" on:click=move |_| cx.layout.focus_terminal()>
                 {player::SKIP_TO_TERMINAL[lang]}
             </button>
         }
@@ -59,9 +60,9 @@ pub fn step(page: Page, state: PlayerState) -> AnyView {
         {skip}
         {text}
         {(step.phase != Phase::Predicting).then(|| view! {
-            <div class="player__question">{prose(page, &texts.question, None)}</div>
+            <div class="player__question">{prose(cx, &texts.question, None)}</div>
         })}
-        {(!texts.goals.is_empty()).then(|| checks(page, state, texts))}
+        {(!texts.goals.is_empty()).then(|| checks(cx, state, texts))}
         {(!is_done).then(|| texts.hints.iter().enumerate().map(hint).collect_view())}
         <div class="player__result" tabindex="-1">
             {step.prediction.as_ref().map(|it| prediction(lang, it, texts))}
@@ -76,7 +77,7 @@ pub fn step(page: Page, state: PlayerState) -> AnyView {
                 </button>
             })}
             {recap}
-            {is_last.then(|| ending(page, texts.recap.is_empty()))}
+            {is_last.then(|| ending(cx, texts.recap.is_empty()))}
             {error.map(|error| view! { <p class="player__error" role="alert">{error}</p> })}
         </div>
     }
@@ -84,9 +85,9 @@ pub fn step(page: Page, state: PlayerState) -> AnyView {
 }
 
 /// Renders the end of a lesson. One without a recap is summarized by the headings of its steps.
-fn ending(page: Page, has_summary: bool) -> AnyView {
-    let lang = page.lang.get();
-    let lesson = page.store.lesson.get_untracked().filter(|_| has_summary);
+fn ending(cx: PlayerContext, has_summary: bool) -> AnyView {
+    let lang = cx.lang.get();
+    let lesson = cx.store.lesson.get_untracked().filter(|_| has_summary);
     let headings = lesson.iter().flat_map(|it| &it.headings).map(|it| lang.pick(it).as_str());
     let summary = headings.collect::<Vec<&str>>().join(" → ");
     view! { <div class="player__end"><h4>{course::PLAYER_END[lang]}</h4><p>{label(&summary)}</p></div> }
@@ -94,24 +95,24 @@ fn ending(page: Page, has_summary: bool) -> AnyView {
 }
 
 /// Renders an open question. It stands outside the text that scrolls, so that no choice is hidden.
-pub fn question(page: Page, state: PlayerState) -> Option<AnyView> {
+pub fn question(cx: PlayerContext, state: PlayerState) -> Option<AnyView> {
     let step = state.step.get().filter(|step| step.phase == Phase::Predicting)?;
-    let texts = page.lang.get().pick(&step.texts);
+    let texts = cx.lang.get().pick(&step.texts);
     let question = view! {
         <div class="player__ask">
-            <div class="player__question" id="player-question">{prose(page, &texts.question, None)}</div>
-            {choices(page, state, texts)}
+            <div class="player__question" id="player-question">{prose(cx, &texts.question, None)}</div>
+            {choices(cx, state, texts)}
         </div>
     };
     Some(question.into_any())
 }
 
 /// Renders the choices of a question, or a field if it has none.
-fn choices(page: Page, state: PlayerState, texts: &StepTexts) -> AnyView {
+fn choices(cx: PlayerContext, state: PlayerState, texts: &StepTexts) -> AnyView {
     let guess = state.guess;
     let on_key = move |event: web_sys::KeyboardEvent| {
         if event.key() == "Enter" && !event.is_composing() && !guess.get_untracked().is_empty() {
-            act(page, PlayerAction::Predict(guess.get_untracked()));
+            act(cx, PlayerAction::Predict(guess.get_untracked()));
         }
     };
     let choice = |(value, text): &(String, String)| {
@@ -127,7 +128,7 @@ fn choices(page: Page, state: PlayerState, texts: &StepTexts) -> AnyView {
         }
     };
     let field = texts.choices.is_empty().then(|| {
-        let name = course::PLAYER_GUESS[page.lang.get()];
+        let name = course::PLAYER_GUESS[cx.lang.get()];
         view! { <input class="player__guess" aria-label=name placeholder=name maxlength=GUESS_MAX autocomplete="off" autocapitalize="off" prop:value=guess/> }
     });
     view! {
@@ -171,10 +172,10 @@ fn prediction(lang: Lang, prediction: &Prediction, texts: &StepTexts) -> AnyView
 }
 
 /// Renders each check's name with its present value.
-fn checks(page: Page, state: PlayerState, texts: &StepTexts) -> AnyView {
-    let lang = page.lang.get();
+fn checks(cx: PlayerContext, state: PlayerState, texts: &StepTexts) -> AnyView {
+    let lang = cx.lang.get();
     if state.in_exam.get() {
-        let goal = |name: &String| view! { <p class="prose__item">{line(page, name)}</p> };
+        let goal = |name: &String| view! { <p class="prose__item">{line(cx, name)}</p> };
         let goals = texts.goals.iter().map(goal).collect_view();
         let note = exam::GRADED_AT_THE_END[lang];
         let heading = exam::GRADED_ON[lang];
@@ -197,7 +198,7 @@ fn checks(page: Page, state: PlayerState, texts: &StepTexts) -> AnyView {
             <li class="player__check" class:player__check--met=holds class:player__check--broken=is_broken>
                 <Icon name="check"/>
                 <span class="unseen">{move || if holds() { course::PLAYER_HOLDS[lang] } else { course::PLAYER_OPEN[lang] }}</span>
-                <span class="player__goal">{line(page, name)}</span>
+                <span class="player__goal">{line(cx, name)}</span>
                 <span class="player__value">{value}</span>
                 {reason}
             </li>

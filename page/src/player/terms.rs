@@ -6,8 +6,8 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 
+use super::PlayerContext;
 use super::prose::{label, plain};
-use crate::page::Page;
 use orrery_view::glossary::{self, Glossary};
 use orrery_view::library::LANGUAGES;
 use orrery_view::player::prose::Inline;
@@ -23,15 +23,15 @@ pub struct Terms {
 }
 
 /// Downloads the glossary in the page's language.
-pub fn download(page: Page) {
+pub fn download(cx: PlayerContext) {
     Effect::new(move || {
-        let language = page.lang.get();
-        let stored = page.learn.glossaries[language];
+        let language = cx.lang.get();
+        let stored = cx.learn.glossaries[language];
         if stored.with_untracked(|it| it.terms.is_empty()) {
             let files = [format!("{}.{}.md", glossary::NAME, LANGUAGES[language])];
             leptos::task::spawn_local(async move {
-                page.learn.download_lesson(&files).await;
-                let text = page.learn.downloaded.try_with_value(|it| it.get(&files[0]).cloned());
+                cx.learn.download_lesson(&files).await;
+                let text = cx.learn.downloaded.try_with_value(|it| it.get(&files[0]).cloned());
                 text.flatten().and_then(|text| stored.try_set(Arc::new(Glossary::parse(&text))));
             });
         }
@@ -39,8 +39,8 @@ pub fn download(page: Page) {
 }
 
 impl Terms {
-    pub fn new(page: Page) -> Self {
-        let glossary = page.learn.glossaries[page.lang.get()].get();
+    pub fn new(cx: PlayerContext) -> Self {
+        let glossary = cx.learn.glossaries[cx.lang.get()].get();
         Self { glossary, marked: RefCell::default() }
     }
 

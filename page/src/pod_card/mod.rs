@@ -7,11 +7,11 @@ use web_sys::{MouseEvent, PointerEvent};
 
 use crate::actions::open_context_menu;
 use crate::close_up::{zoom, zoom_button, zoom_by_key};
+use crate::context::{context, feature_context};
 use crate::derived::memo;
 use crate::dom;
 use crate::map::more::MoreButton;
 use crate::map::scene::{changed, is_selected, tab_stop};
-use crate::page::{Page, page};
 use crate::text::StateIcon;
 use orrery_i18n::{cluster, pod_card as texts, traffic};
 use orrery_ui_model::pod_card::{Context, card, probe};
@@ -20,6 +20,12 @@ use orrery_view::pod::{PodDisplayState, PodId, PodView};
 use orrery_view::pod_card::{CardSize, Needs, PodTraffic};
 use orrery_view::rollout::{self, Revision};
 use render::{picture, ticks};
+
+feature_context! {
+    PodCardContext {
+        map: crate::map::MapState,
+    }
+}
 
 /// Renders a cube, whose color and state the stylesheet takes from `--owner` and `data-state`.
 pub fn cube() -> AnyView {
@@ -37,7 +43,7 @@ pub fn cube() -> AnyView {
 /// What the pieces of a card read.
 #[derive(Clone, Copy)]
 struct Card {
-    page: Page,
+    cx: PodCardContext,
     pod: Signal<PodView>,
     size: Signal<CardSize>,
     traffic: Signal<Option<PodTraffic>>,
@@ -55,17 +61,17 @@ pub fn PodCard(
     #[prop(optional)]
     is_tab_stop: bool,
 ) -> impl IntoView {
-    let page = page();
+    let cx: PodCardContext = context();
     let id = pod.with_untracked(|pod| pod.id.clone());
     let key = MapKey::Pod(id.clone());
     let object = move || pod.with_untracked(PodView::object);
     // A deleted pod keeps its revision for as long as it is drawn.
     let revision = Memo::new(move |last: Option<&Option<Revision>>| {
-        page.store.rollouts.with(|it| it.revision(&id)).or(last.copied().flatten())
+        cx.store.rollouts.with(|it| it.revision(&id)).or(last.copied().flatten())
     });
     let has_traffic = memo(move || traffic.with(Option::is_some));
-    let card = Card { page, pod, size, traffic, has_traffic, revision };
-    let selected = is_selected(page, object().into());
+    let card = Card { cx, pod, size, traffic, has_traffic, revision };
+    let selected = is_selected(cx.to(), object().into());
     let class = card.class(selected);
     let label = memo(move || card.label());
     let is_tile = memo(move || size.get() == CardSize::Tile);
@@ -85,10 +91,10 @@ pub fn PodCard(
         view! { <MoreButton subject=subject name=name id=more_id.clone()/> }.into_any()
     };
     let open_menu = move |event: MouseEvent| {
-        open_context_menu(page, &event, &object().into(), &object().name);
+        open_context_menu(*cx, &event, &object().into(), &object().name);
     };
     let focused = key.clone();
-    let roving = tab_stop(page, key.clone());
+    let roving = tab_stop(cx.to(), key.clone());
     view! {
         <div
             class=move || class.get()
@@ -104,11 +110,11 @@ pub fn PodCard(
                 tabindex=move || if is_tab_stop { "0" } else { roving() }
                 aria-pressed=move || selected.get().to_string()
                 data-tip=label
-                on:focus=move |_| page.map.focus.set(Some(focused.clone()))
-                on:click=move |_| page.select(object().into())
+                on:focus=move |_| cx.map.focus.set(Some(focused.clone()))
+                on:click=move |_| cx.select(object().into())
                 on:contextmenu=open_menu
-                on:dblclick=move |_| zoom(page, object())
-                on:keydown=move |event| zoom_by_key(page, &event, &object().into())
+                on:dblclick=move |_| zoom(cx.to(), object())
+                on:keydown=move |event| zoom_by_key(cx.to(), &event, &object().into())
             >
                 {cube()}
                 {move || if is_tile.get() { card.badge() } else { card.head() }}
@@ -116,7 +122,7 @@ pub fn PodCard(
                 {move || has_details.get().then(|| card.containers())}
                 <span class="unseen">" "{label}</span>
             </button>
-            {move || (!is_tile.get()).then(|| zoom_button(page, object().into(), None))}
+            {move || (!is_tile.get()).then(|| zoom_button(cx.to(), object().into(), None))}
             {move || is_hovered.get().then(&more)}
         </div>
     }
@@ -125,12 +131,12 @@ pub fn PodCard(
 
 impl Card {
     fn class(self, selected: Memo<bool>) -> Memo<String> {
-        let Self { page, pod, .. } = self;
+        let Self { cx, pod, .. } = self;
         let id = pod.with_untracked(|pod| pod.id.clone());
-        let is_changed = changed(page, pod.with_untracked(PodView::subject));
+        let is_changed = changed(cx.to(), pod.with_untracked(PodView::subject));
         let is_out = memo(move || self.traffic.get().is_some_and(|it| !it.is_endpoint));
         memo(move || {
-            let of_failure = page.store.traffic.failure.with(|it| it.as_ref()?.pod.clone());
+            let of_failure = cx.store.traffic.failure.with(|it| it.as_ref()?.pod.clone());
             let modifiers = [
                 (self.size.get().slug(), true),
                 ("selected", selected.get() || of_failure.as_ref() == Some(&id)),
@@ -154,7 +160,7 @@ impl Card {
 
     /// Returns the tooltip, which names the revision if that is old.
     fn label(self) -> String {
-        let lang = self.page.lang.get();
+        let lang = self.cx.lang.get();
         let name = self.pod.with(|pod| {
             let status = match pod.is_last_reported && pod.look.is_from_kubelet() {
                 true => format!("{} {}", lang.pick(&texts::LAST_REPORTED), pod.status),
@@ -186,44 +192,44 @@ impl Card {
     }
 
     fn head(self) -> AnyView {
-        let Self { page, pod, size, revision, .. } = self;
+        let Self { cx, pod, size, revision, .. } = self;
         let id = pod.with_untracked(|pod| pod.id.clone());
         let workload = pod.with_untracked(|pod| pod.owner.id.clone());
         let is_rolling = memo(move || {
-            page.store.rollouts.with(|all| all.in_progress.iter().any(|it| it.workload == workload))
+            cx.store.rollouts.with(|all| all.in_progress.iter().any(|it| it.workload == workload))
         });
-        let draw = move |cx: Context| {
+        let draw = move |look: Context| {
             let revision = revision.get().filter(|it| is_rolling.get() || it.number > 1);
-            let tag = revision.map(|it| card::revision(cx, it, is_rolling.get()));
-            let has_highlights = !cx.focus.highlighted.is_empty();
-            let detail = has_highlights.then(|| page.store.pod_cards.get(&id)).flatten();
-            Some(pod.with(|pod| card::head(cx, pod, detail.as_deref(), size.get(), tag)))
+            let tag = revision.map(|it| card::revision(look, it, is_rolling.get()));
+            let has_highlights = !look.focus.highlighted.is_empty();
+            let detail = has_highlights.then(|| cx.store.pod_cards.get(&id)).flatten();
+            Some(pod.with(|pod| card::head(look, pod, detail.as_deref(), size.get(), tag)))
         };
-        picture(page, Box::new(draw))
+        picture(cx, Box::new(draw))
     }
 
     fn service(self) -> AnyView {
-        let Self { page, pod, size, traffic, .. } = self;
+        let Self { cx, pod, size, traffic, .. } = self;
         let id = pod.with_untracked(|pod| pod.id.clone());
-        let draw = move |cx: Context| {
-            let detail = page.store.pod_cards.get(&id);
-            card::service(cx, size.get(), detail.as_deref(), traffic.get())
+        let draw = move |look: Context| {
+            let detail = cx.store.pod_cards.get(&id);
+            card::service(look, size.get(), detail.as_deref(), traffic.get())
         };
-        picture(page, Box::new(draw))
+        picture(cx, Box::new(draw))
     }
 
     fn containers(self) -> AnyView {
-        let Self { page, pod, size, .. } = self;
+        let Self { cx, pod, size, .. } = self;
         let id = pod.with_untracked(|pod| pod.id.clone());
-        let detail = memo(move || page.store.pod_cards.get(&id));
+        let detail = memo(move || cx.store.pod_cards.get(&id));
         let has_countdown = memo(move || detail.get().is_some_and(|it| card::has_countdown(&it)));
-        let ticks = ticks(page, has_countdown.into());
-        let draw = move |cx: Context| {
+        let ticks = ticks(cx, has_countdown.into());
+        let draw = move |look: Context| {
             ticks.track();
             let detail = detail.get()?;
-            Some(pod.with(|pod| card::containers(cx, pod, &detail, size.get())))
+            Some(pod.with(|pod| card::containers(look, pod, &detail, size.get())))
         };
-        picture(page, Box::new(draw))
+        picture(cx, Box::new(draw))
     }
 }
 
@@ -231,14 +237,14 @@ impl Card {
 /// touches the last card, and is empty if there is no probe.
 #[component]
 pub fn KubeletProbe(#[prop(into)] pods: Signal<Vec<PodId>>) -> impl IntoView {
-    let page = page();
+    let cx: PodCardContext = context();
     let with_detail = move |id: &PodId| {
-        let detail = page.store.pod_cards.get(id)?;
-        Some((page.store.pods.cell(id)?.get_untracked(), detail))
+        let detail = cx.store.pod_cards.get(id)?;
+        Some((cx.store.pods.cell(id)?.get_untracked(), detail))
     };
-    let draw = move |cx: Context| {
+    let draw = move |look: Context| {
         let pods: Vec<_> = pods.get().iter().filter_map(with_detail).collect();
-        probe::kubelet_strip(cx, &pods)
+        probe::kubelet_strip(look, &pods)
     };
-    picture(page, Box::new(draw))
+    picture(cx, Box::new(draw))
 }

@@ -8,8 +8,8 @@ use std::time::Duration;
 
 use leptos::prelude::*;
 
+use super::PodCardContext;
 use crate::derived::{distinct, memo};
-use crate::page::Page;
 use orrery_ui_model::pod_card::{Content, Context, Element};
 
 /// The simulated time between two drawings of a countdown during playback.
@@ -22,11 +22,11 @@ pub type Draw = Box<dyn Fn(Context) -> Option<Element> + Send + Sync>;
 
 /// Renders what `draw` returns, and again when the language, the focus or what it reads changes.
 /// A picture that shows the time also tracks [`ticks`].
-pub fn picture(page: Page, draw: Draw) -> AnyView {
+pub fn picture(cx: PodCardContext, draw: Draw) -> AnyView {
     let drawn = memo(move || {
-        let lang = page.lang.get();
-        let now = page.store.clock.with_untracked(|clock| clock.time);
-        page.store.focus.with(|focus| draw(Context { lang, focus, now }))
+        let lang = cx.lang.get();
+        let now = cx.store.clock.with_untracked(|clock| clock.time);
+        cx.store.focus.with(|focus| draw(Context { lang, focus, now }))
     });
     let is_drawn = memo(move || drawn.with(Option::is_some));
     let mount = move || {
@@ -43,10 +43,10 @@ pub fn picture(page: Page, draw: Draw) -> AnyView {
 }
 
 /// Returns a signal that changes as time passes, but not in every frame.
-pub fn ticks(page: Page, is_needed: Signal<bool>) -> ReadSignal<Option<Duration>> {
+pub fn ticks(cx: PodCardContext, is_needed: Signal<bool>) -> ReadSignal<Option<Duration>> {
     distinct(move || {
         is_needed.get().then(|| {
-            page.store.clock.with(|clock| match clock.playing {
+            cx.store.clock.with(|clock| match clock.playing {
                 true => Duration::from_millis(clock.time.as_millis() as u64 / TICK_MS * TICK_MS),
                 false => clock.time,
             })

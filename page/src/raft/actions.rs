@@ -4,8 +4,9 @@ use leptos::prelude::*;
 use smol_str::SmolStr;
 use web_sys::MouseEvent;
 
+use super::RaftContext;
+use crate::context::context;
 use crate::derived::{distinct, memo};
-use crate::page::{Page, page};
 use crate::text::{label, t};
 use crate::widgets::menu::{Group, Item};
 use crate::widgets::{Button, IconButton};
@@ -22,10 +23,10 @@ pub fn Actions(
     /// A unique prefix for element IDs.
     name: &'static str,
 ) -> impl IntoView {
-    let page = page();
-    let available = distinct(move || available_actions(page));
+    let cx: RaftContext = context();
+    let available = distinct(move || available_actions(cx));
     let button = move |(action, label): (RaftAction, String)| {
-        view! { <Button on_click=move |_| page.send(Intent::Raft(action.clone()))>{label}</Button> }
+        view! { <Button on_click=move |_| cx.send(Intent::Raft(action.clone()))>{label}</Button> }
     };
     view! {
         <div class="raft__hands" role="group" aria-label=t(&raft::ACTIONS)>
@@ -37,14 +38,14 @@ pub fn Actions(
                         icon="close"
                         label=label(&chrome::CLOSE)
                         on_click=move |_| {
-                            page.send(Intent::Select(None));
+                            cx.send(Intent::Select(None));
                             crate::dom::focus("centre");
                         }
                     />
                     {actions.into_iter().map(button).collect_view()}
                     <Menus name=name/>
-                    <Show when=move || !page.mode.is_embed()>
-                        <Button on_click=move |_| page.show_details()>
+                    <Show when=move || !cx.mode.is_embed()>
+                        <Button on_click=move |_| cx.show_details()>
                             {t(&panels::INSPECTOR)}
                         </Button>
                     </Show>
@@ -58,10 +59,10 @@ pub fn Actions(
 /// The selection's name, and its actions with their labels.
 type AvailableActions = (String, Vec<(RaftAction, String)>);
 
-fn available_actions(page: Page) -> Option<AvailableActions> {
-    let lang = page.lang.get();
-    let raft = page.store.raft;
-    match page.selected.get()? {
+fn available_actions(cx: RaftContext) -> Option<AvailableActions> {
+    let lang = cx.lang.get();
+    let raft = cx.store.raft;
+    match cx.selected.get()? {
         // A delivered message has only its details.
         Subject::Message(MessageId::Arrived(_)) => {
             Some((timebar::STEP_MESSAGE[lang].into(), Vec::new()))
@@ -98,8 +99,8 @@ fn available_actions(page: Page) -> Option<AvailableActions> {
 /// The links and disk menus of the selected member.
 #[component]
 fn Menus(name: &'static str) -> impl IntoView {
-    let page = page();
-    let member = memo(move || match page.selected.get() {
+    let cx: RaftContext = context();
+    let member = memo(move || match cx.selected.get() {
         Some(Subject::Place(Location::Part(host, Part::Etcd))) => Some(host),
         _ => None,
     });
@@ -112,7 +113,7 @@ fn Menus(name: &'static str) -> impl IntoView {
                 aria-haspopup="menu"
                 on:click=move |event| {
                     if let Some(name) = member.get_untracked() {
-                        open(page, &event, &name);
+                        open(cx, &event, &name);
                     }
                 }
             >
@@ -129,17 +130,17 @@ fn Menus(name: &'static str) -> impl IntoView {
 }
 
 /// A function that opens a menu for the named member.
-type OpenMenuFn = fn(Page, &MouseEvent, &SmolStr);
+type OpenMenuFn = fn(RaftContext, &MouseEvent, &SmolStr);
 
 /// Opens the menu of disk faults for a member.
-fn open_disk_menu(page: Page, event: &MouseEvent, name: &SmolStr) {
-    let lang = page.lang.get_untracked();
+fn open_disk_menu(cx: RaftContext, event: &MouseEvent, name: &SmolStr) {
+    let lang = cx.lang.get_untracked();
     let item = |action: MemberAction| {
         let harmful = matches!(action, MemberAction::CorruptSnapshot | MemberAction::Wipe);
         let raft_action = RaftAction::Member(name.clone(), action);
-        let choose = move || page.send(Intent::Raft(raft_action.clone()));
+        let choose = move || cx.send(Intent::Raft(raft_action.clone()));
         Item { harmful, ..Item::new(raft::member_action(action)[lang], choose) }
     };
     let group = Group { title: String::new(), items: MemberAction::DISK.map(item).into() };
-    page.menu.open_below(event, raft::DISK[lang].to_string(), vec![group]);
+    cx.menu.open_below(event, raft::DISK[lang].to_string(), vec![group]);
 }

@@ -2,9 +2,10 @@
 
 use leptos::prelude::*;
 
+use super::RaftContext;
+use crate::context::context;
 use crate::derived::memo;
 use crate::icons::Icon;
-use crate::page::{Page, page};
 use orrery_i18n::raft_labels as labels;
 use orrery_ui_model::console::LineKind;
 use orrery_view::subject::Subject;
@@ -28,9 +29,9 @@ impl ClientCommand {
 }
 
 /// Returns the terminal's last command, if that is one of etcdctl.
-pub fn last_command(page: Page) -> Memo<Option<ClientCommand>> {
+pub fn last_command(cx: RaftContext) -> Memo<Option<ClientCommand>> {
     memo(move || {
-        page.store.lines.with(|lines| {
+        cx.store.lines.with(|lines| {
             let at = lines.iter().rposition(|(_, line)| line.kind == LineKind::Prompt)?;
             let typed = lines[at].1.pieces.first().filter(|it| it.text.starts_with("etcdctl"))?;
             let mut output = lines[at + 1..].iter().map(|(_, line)| line);
@@ -46,17 +47,17 @@ pub fn last_command(page: Page) -> Memo<Option<ClientCommand>> {
 
 #[component]
 pub fn Client() -> impl IntoView {
-    let page = page();
-    let command = last_command(page);
+    let cx: RaftContext = context();
+    let command = last_command(cx);
     let write = memo(move || command.get()?.write());
-    let is_waiting = move || write.with(Option::is_some) && page.store.busy.get();
+    let is_waiting = move || write.with(Option::is_some) && cx.store.busy.get();
     // The screen has room for the answer's first word.
     let screen = move || match command.get().and_then(|it| write.get().and(it.answer)) {
         _ if is_waiting() => "…".into_any(),
         Some(answer) => answer.split([' ', ':']).next().map(str::to_owned).into_any(),
         None => view! { <Icon name="chevron-right"/>"_" }.into_any(),
     };
-    let role = move || write.get().unwrap_or_else(|| labels::CLIENT[page.lang.get()].to_owned());
+    let role = move || write.get().unwrap_or_else(|| labels::CLIENT[cx.lang.get()].to_owned());
     view! {
         <div class="raft-client" class:raft-client--waiting=is_waiting>
             <span class="raft-client__screen" aria-hidden="true">{screen}</span>

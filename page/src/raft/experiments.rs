@@ -2,9 +2,10 @@
 
 use leptos::prelude::*;
 
+use super::RaftContext;
+use crate::context::context;
 use crate::derived::distinct;
 use crate::icons::Icon;
-use crate::page::page;
 use crate::text::{Message, t};
 use orrery_i18n::{Texts, raft, raft_labels as labels};
 use orrery_ui_model::intent::Intent;
@@ -59,16 +60,16 @@ const EXPERIMENTS: [Experiment; 4] = [
 
 #[component]
 pub fn Experiments() -> impl IntoView {
-    let page = page();
+    let cx: RaftContext = context();
     let button = move |Experiment { icon, label, hint, plays, intent }: Experiment| {
-        let intent = distinct(move || page.store.raft.with(|raft| intent(raft)));
+        let intent = distinct(move || cx.store.raft.with(|raft| intent(raft)));
         let run = move |_| {
             let Some(intent) = intent.get_untracked() else { return };
             // Play comes first, so that the command's caption is shown for a whole step.
-            if plays && !untrack(|| page.mode.has_lesson()) {
-                page.send(Intent::Play);
+            if plays && !untrack(|| cx.mode.has_lesson()) {
+                cx.send(Intent::Play);
             }
-            page.send(intent);
+            cx.send(intent);
         };
         // `disabled` would take the focus away, and the keys with it.
         view! {
@@ -80,7 +81,7 @@ pub fn Experiments() -> impl IntoView {
             >
                 <Icon name=icon/>
                 <span>{t(label)}</span>" "
-                <small>{move || hint[page.lang.get()]}</small>
+                <small>{move || hint[cx.lang.get()]}</small>
             </button>
         }
     };

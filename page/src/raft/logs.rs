@@ -3,9 +3,10 @@
 use leptos::prelude::*;
 use web_sys::KeyboardEvent;
 
+use super::RaftContext;
+use crate::context::context;
 use crate::derived::{distinct, memo};
 use crate::dom;
-use crate::page::page;
 use crate::text::t;
 use orrery_i18n::{Texts, cluster, raft, raft_labels as labels};
 use orrery_view::raft::{LogCell, LogEdges, RaftMember, RaftView};
@@ -26,8 +27,8 @@ const LEGEND: [(&str, Texts); 6] = [
 
 #[component]
 pub fn Logs() -> impl IntoView {
-    let page = page();
-    let raft = page.store.raft;
+    let cx: RaftContext = context();
+    let raft = cx.store.raft;
     let window = distinct(move || raft.with(|raft| raft.window));
     let shows_startup = RwSignal::new(false);
     let startup = distinct(move || raft.with(|raft| raft.startup));
@@ -37,7 +38,7 @@ pub fn Logs() -> impl IntoView {
         (first..=window.get().1.max(first + COLUMNS_MIN - 1)).collect::<Vec<_>>()
     });
     let sample = move |(sample, meaning): (&'static str, Texts)| {
-        view! { <li data-sample=sample>{move || *page.lang.get().pick(&meaning)}</li> }
+        view! { <li data-sample=sample>{move || *cx.lang.get().pick(&meaning)}</li> }
     };
     view! {
         <div
@@ -53,7 +54,7 @@ pub fn Logs() -> impl IntoView {
                     aria-expanded=move || shows_startup.get().to_string()
                     on:click=move |_| shows_startup.update(|on| *on = !*on)
                 >
-                    {move || raft::startup(startup.get()).text(page.lang.get())}
+                    {move || raft::startup(startup.get()).text(cx.lang.get())}
                 </button>
             </p>
             <Table columns=columns/>
@@ -67,7 +68,7 @@ fn Table(
     /// The visible log indexes.
     columns: Memo<Vec<u64>>,
 ) -> impl IntoView {
-    let raft = page().store.raft;
+    let raft = context::<RaftContext>().store.raft;
     let members = distinct(move || raft.with(|raft| raft.members.len()));
     view! {
         <div
@@ -121,8 +122,8 @@ fn Row(
     /// The visible log indexes.
     columns: Memo<Vec<u64>>,
 ) -> impl IntoView {
-    let page = page();
-    let raft = page.store.raft;
+    let cx: RaftContext = context();
+    let raft = cx.store.raft;
     let name = distinct(move || member(raft, at, |member, _| member.name.to_string()));
     // Most frames change little or nothing here, so classes are rebuilt only on a change, and a
     // cell rerenders only when its own entry changes.
@@ -139,12 +140,12 @@ fn Row(
     });
     let progress = move || {
         let progress = progress.get().flatten();
-        progress.map(|(matched, next)| raft::progress(matched, next).text(page.lang.get()))
+        progress.map(|(matched, next)| raft::progress(matched, next).text(cx.lang.get()))
     };
     let behind = distinct(move || {
         let last = member(raft, at, |member, raft| (member.log.last, raft.window.0));
         let (last, _) = last.filter(|(last, first)| (1..*first).contains(last))?;
-        Some(raft::log_ends(last).text(page.lang.get()))
+        Some(raft::log_ends(last).text(cx.lang.get()))
     });
     // The commit index keeps its bar if its entry is folded away.
     let is_edge = move || {
@@ -190,7 +191,7 @@ fn Cell(
     index: u64,
     row: Memo<Vec<Entry>>,
 ) -> impl IntoView {
-    let page = page();
+    let cx: RaftContext = context();
     let entry = memo(move || row.with(|row| row.iter().find(|it| it.0.index == index).cloned()));
     // An entry's status changes several times as it commits, but its element is created once.
     let exists = memo(move || entry.with(Option::is_some));
@@ -201,7 +202,7 @@ fn Cell(
     let label = field(|cell| cell.label.to_string());
     let term = field(|cell| cell.term.to_string());
     let tip = memo(move || {
-        let term = cluster::TERM[page.lang.get()];
+        let term = cluster::TERM[cx.lang.get()];
         let describe = |(cell, _): &Entry| format!("{term} {}: {}", cell.term, cell.tells);
         entry.with(|entry| entry.as_ref().map(describe))
     });

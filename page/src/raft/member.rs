@@ -2,10 +2,11 @@
 
 use leptos::prelude::*;
 
+use super::RaftContext;
 use crate::actions::open_context_menu;
+use crate::context::context;
 use crate::derived::distinct;
 use crate::icons::Icon;
-use crate::page::{Page, page};
 use crate::text::Message;
 use orrery_i18n::{Lang, cluster, raft, raft_labels as labels};
 use orrery_view::geometry::Point;
@@ -46,8 +47,8 @@ pub fn Member(
     at: usize,
     layout: Memo<RingLayout>,
 ) -> impl IntoView {
-    let page = page();
-    let raft = page.store.raft;
+    let cx: RaftContext = context();
+    let raft = cx.store.raft;
     let snapshot =
         distinct(move || raft.with(|raft| raft.members.get(at).cloned().unwrap_or_default()));
     let drag: RwSignal<Option<Drag>> = expect_context();
@@ -58,7 +59,7 @@ pub fn Member(
     let subject = move || Subject::Place(Location::Part(name(), Part::Etcd));
     let on_release = move |_: web_sys::PointerEvent| {
         if let Some(drag) = drag.get_untracked().filter(|drag| drag.exceeds_click()) {
-            layout.with_untracked(|layout| drag.drop(page, layout));
+            layout.with_untracked(|layout| drag.drop(cx, layout));
         }
     };
     // The click event that ends a drag must not select the member.
@@ -66,18 +67,18 @@ pub fn Member(
         let dragged = drag.get_untracked().is_some_and(Drag::exceeds_click);
         drag.set(None);
         if !dragged {
-            page.select(subject());
+            cx.select(subject());
         }
     };
     let class = move || snapshot.with(|member| role(member).0);
-    let selected = move || page.selected.get().is_some_and(|selected| selected == subject());
+    let selected = move || cx.selected.get().is_some_and(|selected| selected == subject());
     // The member at which the last step ended: a message's receiver, or a timer's owner.
     let acts = move || {
-        let last = page.store.step.with(|step| step.parts.last().cloned());
+        let last = cx.store.step.with(|step| step.parts.last().cloned());
         last.is_some_and(|location| Subject::Place(location) == subject())
     };
     let menu =
-        move |event: web_sys::MouseEvent| open_context_menu(page, &event, &subject(), &name());
+        move |event: web_sys::MouseEvent| open_context_menu(*cx, &event, &subject(), &name());
     view! {
         <button
             type="button"
@@ -101,7 +102,7 @@ pub fn Member(
             on:click=click
             on:contextmenu=menu
         >
-            <Timer page=page at=at/>
+            <Timer cx=cx at=at/>
             <MemberLabel at=at state=snapshot/>
         </button>
     }
@@ -114,10 +115,10 @@ fn MemberLabel(
     at: usize,
     state: ReadSignal<RaftMember>,
 ) -> impl IntoView {
-    let page = page();
-    let status = distinct(move || tag(page, at));
-    let side = distinct(move || page.store.raft.with(|raft| raft.sides().get(at).copied()));
-    let side = move || side.get().map(|side| side_label(side, page.lang.get()));
+    let cx: RaftContext = context();
+    let status = distinct(move || tag(cx, at));
+    let side = distinct(move || cx.store.raft.with(|raft| raft.sides().get(at).copied()));
+    let side = move || side.get().map(|side| side_label(side, cx.lang.get()));
     let term = move || state.with(|member| member.term);
     let colour = move || format!("member__term entry--term-{}", term() % TERM_COLOURS);
     view! {
@@ -128,8 +129,8 @@ fn MemberLabel(
             <span class="member__cross"><Icon name="close"/></span>
         </Show>
         <strong class="member__name">{move || state.with(|it| it.name.to_string())}</strong>
-        <span class="member__role">{move || state.with(role).1[page.lang.get()]}</span>
-        <span class=colour>{move || format!("{} {}", cluster::TERM[page.lang.get()], term())}</span>
+        <span class="member__role">{move || state.with(role).1[cx.lang.get()]}</span>
+        <span class=colour>{move || format!("{} {}", cluster::TERM[cx.lang.get()], term())}</span>
         {side}
         <span class="member__tag">{move || status.get()}</span>
     }
@@ -153,9 +154,9 @@ pub fn leads(member: &RaftMember) -> bool {
 const VOTES_SHOWN_MAX: usize = 5;
 
 /// Returns a member's status tag: its vote count, pending disk or apply work, or the vote it cast.
-fn tag(page: Page, at: usize) -> Option<String> {
-    let lang = page.lang.get();
-    page.store.raft.with(|raft| {
+fn tag(cx: RaftContext, at: usize) -> Option<String> {
+    let lang = cx.lang.get();
+    cx.store.raft.with(|raft| {
         let member = raft.members.get(at)?;
         match (member.role, member.busy) {
             (RaftRole::Candidate | RaftRole::PreCandidate, _) if member.runs => {
@@ -176,11 +177,11 @@ fn tag(page: Page, at: usize) -> Option<String> {
 /// The election timer, drawn around a member. The member campaigns when the outline is complete.
 #[component]
 fn Timer(
-    page: Page,
+    cx: RaftContext,
     /// The member's index.
     at: usize,
 ) -> impl IntoView {
-    let timers = page.store.timers;
+    let timers = cx.store.timers;
     let percent = distinct(move || timers.with(|timers| timers.get(at).copied().flatten()));
     let dash = move || format!("{} 100", percent.get().unwrap_or(0));
     let late = move || percent.get().is_some_and(|percent| percent >= 70);

@@ -5,9 +5,10 @@
 
 use leptos::prelude::*;
 
+use super::RaftContext;
+use crate::context::context;
 use crate::derived::{distinct, memo};
 use crate::icons::Icon;
-use crate::page::{Page, page};
 use orrery_i18n::raft;
 use orrery_view::flight::{FlightKind, SEEN};
 use orrery_view::geometry::Point;
@@ -16,9 +17,9 @@ use orrery_view::subject::{MessageId, Subject};
 
 #[component]
 pub fn Messages(layout: Memo<RingLayout>) -> impl IntoView {
-    let page = page();
+    let cx: RaftContext = context();
     let all = distinct(move || {
-        page.store.raft.with(|raft| {
+        cx.store.raft.with(|raft| {
             let all = raft.arrived.iter().chain(&raft.messages).chain(&raft.client_messages);
             all.cloned().collect::<Vec<_>>()
         })
@@ -28,8 +29,8 @@ pub fn Messages(layout: Memo<RingLayout>) -> impl IntoView {
             each=move || all.get()
             key=|it| (it.id, it.from, it.to, it.label.clone(), matches!(it.pose, Pose::Flies(_)))
             children=move |message| match message.pose {
-                Pose::Flies(progress) => flying(page, layout, &message, progress),
-                Pose::Stands(_) => stepped(page, layout, &message, all),
+                Pose::Flies(progress) => flying(cx, layout, &message, progress),
+                Pose::Stands(_) => stepped(cx, layout, &message, all),
             }
         />
     }
@@ -37,7 +38,12 @@ pub fn Messages(layout: Memo<RingLayout>) -> impl IntoView {
 
 /// Renders a message in real time, from `progress` on. It is short-lived, so it is not reactive and
 /// is not a tab stop. A lost message stops halfway.
-fn flying(page: Page, layout: Memo<RingLayout>, message: &RaftMessage, progress: f64) -> AnyView {
+fn flying(
+    cx: RaftContext,
+    layout: Memo<RingLayout>,
+    message: &RaftMessage,
+    progress: f64,
+) -> AnyView {
     let id = message.id;
     let at = |part| layout.with_untracked(|it| it.message((message.from, message.to), part));
     let end = if message.lost { 0.5 } else { 1.0 };
@@ -55,9 +61,9 @@ fn flying(page: Page, layout: Memo<RingLayout>, message: &RaftMessage, progress:
             data-look=look(message)
             style=style
             tabindex="-1"
-            on:click=move |_| page.select(Subject::Message(id))
+            on:click=move |_| cx.select(Subject::Message(id))
         >
-            {label(page, layout, message)}
+            {label(cx, layout, message)}
         </button>
     }
     .into_any()
@@ -65,7 +71,7 @@ fn flying(page: Page, layout: Memo<RingLayout>, message: &RaftMessage, progress:
 
 /// Renders a message that rests, or that the last step delivered.
 fn stepped(
-    page: Page,
+    cx: RaftContext,
     layout: Memo<RingLayout>,
     message: &RaftMessage,
     all: ReadSignal<Vec<RaftMessage>>,
@@ -89,7 +95,7 @@ fn stepped(
             }
         })
     });
-    let label = label(page, layout, message);
+    let label = label(cx, layout, message);
     if has_arrived || from == CLIENT || to == CLIENT {
         let class = if has_arrived { "ring__arrival" } else { "ring__message" };
         return view! {
@@ -106,9 +112,9 @@ fn stepped(
             class="ring__message"
             data-look=look(message)
             data-held=is_held
-            aria-pressed=move || (page.selected.get() == Some(Subject::Message(id))).to_string()
+            aria-pressed=move || (cx.selected.get() == Some(Subject::Message(id))).to_string()
             style=move || style.get()
-            on:click=move |_| page.select(Subject::Message(id))
+            on:click=move |_| cx.select(Subject::Message(id))
         >
             {label}
         </button>
@@ -117,12 +123,12 @@ fn stepped(
 }
 
 /// Renders a message's name, and an arrow that points at its receiver.
-fn label(page: Page, layout: Memo<RingLayout>, message: &RaftMessage) -> AnyView {
+fn label(cx: RaftContext, layout: Memo<RingLayout>, message: &RaftMessage) -> AnyView {
     let route = (message.from, message.to);
     let text = message.label.clone();
     let text = move || match route.0 == CLIENT || route.1 == CLIENT {
         true => text.to_string(),
-        false => raft::label(&text, page.lang.get()),
+        false => raft::label(&text, cx.lang.get()),
     };
     let turn = move || {
         let Point { x, y } = layout.with(|layout| layout.direction(route));

@@ -19,11 +19,18 @@ use leptos::prelude::*;
 
 use super::derived::{distinct, memo};
 use super::keys::press;
-use super::page::{Page, page};
+use crate::context::{context, feature_context};
 use orrery_ui_model::intent::Intent;
 use orrery_ui_model::keys::Area;
 
 pub use panel::RaftPanel;
+
+feature_context! {
+    RaftContext {
+        raft: RaftState,
+        workspace: crate::workspace::WorkspaceState,
+    }
+}
 
 /// The settings that the picture and the panel share.
 #[derive(Clone, Copy, Default)]
@@ -37,40 +44,40 @@ pub struct RaftState {
 /// The picture. Where the panel is not beside it, a toolbar has the panel's actions.
 #[component]
 pub fn RaftSandbox() -> impl IntoView {
-    let page = page();
-    page.send(Intent::Bench(true));
-    save_swap(page);
+    let cx: RaftContext = context();
+    cx.send(Intent::Bench(true));
+    save_swap(cx);
     on_cleanup(move || {
-        page.send(Intent::Bench(false));
-        save_swap(page);
+        cx.send(Intent::Bench(false));
+        save_swap(cx);
         // A selection in the sandbox means nothing in the user's cluster.
-        if page.store.inspector.with_untracked(Option::is_none) {
-            page.selected.set(None);
+        if cx.store.inspector.with_untracked(Option::is_none) {
+            cx.selected.set(None);
         }
     });
     Effect::new(move || {
-        let by_steps = !page.raft.is_real_time.get();
-        untrack(|| page.send(Intent::PlayBySteps(by_steps)));
+        let by_steps = !cx.raft.is_real_time.get();
+        untrack(|| cx.send(Intent::PlayBySteps(by_steps)));
     });
-    let size = distinct(move || page.store.raft.with(|it| (it.members.len(), it.name_chars())));
+    let size = distinct(move || cx.store.raft.with(|it| (it.members.len(), it.name_chars())));
     // Messages travel faster when steps follow each other faster.
-    let haste = distinct(move || page.store.clock.with(|it| (it.speed.thousandths / 1000).max(1)));
+    let haste = distinct(move || cx.store.clock.with(|it| (it.speed.thousandths / 1000).max(1)));
     let style = move || {
         let (members, name_chars) = size.get();
         format!("--members:{members};--name:{name_chars};--haste:{}", haste.get())
     };
-    let has_lesson = memo(move || page.mode.has_lesson());
+    let has_lesson = memo(move || cx.mode.has_lesson());
     let has_learner =
-        distinct(move || page.store.raft.with(|it| it.members.iter().any(|it| it.is_learner)));
+        distinct(move || cx.store.raft.with(|it| it.members.iter().any(|it| it.is_learner)));
     view! {
         <section
             class="raft"
             class:raft--lesson=has_lesson
             class:raft--many=move || { size.get().0 > 5 }
-            class:raft--progress=move || page.raft.shows_progress.get() || has_learner.get()
+            class:raft--progress=move || cx.raft.shows_progress.get() || has_learner.get()
             data-members=move || size.get().0
             style=style
-            on:keydown=move |event| press(page, Area::Bench, &event, |_| ())
+            on:keydown=move |event| press(cx.to(), Area::Bench, &event, |_| ())
         >
             <div class="raft__main">
                 <ring::Ring/>
@@ -78,7 +85,7 @@ pub fn RaftSandbox() -> impl IntoView {
                     <logs::Logs/>
                     <writes::Writes/>
                 </div>
-                <Show when=move || page.mode.is_embed() || has_lesson.get() || page.layout.is_phone.get()>
+                <Show when=move || cx.mode.is_embed() || has_lesson.get() || cx.layout.is_phone.get()>
                     <panel::Toolbar/>
                 </Show>
             </div>
@@ -87,8 +94,8 @@ pub fn RaftSandbox() -> impl IntoView {
 }
 
 /// Saves a session that the user has changed, since the sandbox and the cluster may have swapped.
-fn save_swap(page: Page) {
-    if page.workspace.change_count.get_untracked() > 0 && !untrack(|| page.mode.has_lesson()) {
-        page.workspace.note_change();
+fn save_swap(cx: RaftContext) {
+    if cx.workspace.change_count.get_untracked() > 0 && !untrack(|| cx.mode.has_lesson()) {
+        cx.workspace.note_change();
     }
 }

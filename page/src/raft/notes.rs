@@ -2,8 +2,9 @@
 
 use leptos::prelude::*;
 
+use super::RaftContext;
+use crate::context::context;
 use crate::derived::distinct;
-use crate::page::page;
 use crate::text::t;
 use orrery_i18n::raft;
 use orrery_view::raft::{RaftLogLine, SafetyInvariant};
@@ -11,21 +12,21 @@ use orrery_view::raft::{RaftLogLine, SafetyInvariant};
 /// The safety invariants, each with an indicator that turns red on a violation.
 #[component]
 pub fn Invariants() -> impl IntoView {
-    let page = page();
+    let cx: RaftContext = context();
     let lamp = move |lamp: SafetyInvariant| {
         let holds =
-            distinct(move || page.store.raft.with(|raft| !raft.lamps.contains(&(lamp, false))));
-        let state = move || (!holds.get()).then(|| raft::NEVER[page.lang.get()]);
+            distinct(move || cx.store.raft.with(|raft| !raft.lamps.contains(&(lamp, false))));
+        let state = move || (!holds.get()).then(|| raft::NEVER[cx.lang.get()]);
         view! {
             <li>
                 <button
                     type="button"
                     class="lamp"
                     class:lamp--broken=move || !holds.get()
-                    data-tip=move || raft::invariant_reason(lamp)[page.lang.get()]
+                    data-tip=move || raft::invariant_reason(lamp)[cx.lang.get()]
                 >
                     <span class="lamp__light" aria-hidden="true"></span>
-                    <span class="lamp__name">{move || raft::invariant(lamp)[page.lang.get()]}</span>
+                    <span class="lamp__name">{move || raft::invariant(lamp)[cx.lang.get()]}</span>
                     <strong class="lamp__state">{state}</strong>
                 </button>
             </li>
@@ -42,11 +43,11 @@ pub fn Invariants() -> impl IntoView {
 /// The members' latest log lines, verbatim from etcd.
 #[component]
 pub fn EtcdOutput() -> impl IntoView {
-    let page = page();
-    let lines = distinct(move || page.store.raft.with(|raft| raft.said.clone()));
+    let cx: RaftContext = context();
+    let lines = distinct(move || cx.store.raft.with(|raft| raft.said.clone()));
     let line = move |entry: RaftLogLine| {
         let RaftLogLine { who: member, line, meaning } = entry;
-        let meaning = meaning.map(|meaning| move || *page.lang.get().pick(&meaning));
+        let meaning = meaning.map(|meaning| move || *cx.lang.get().pick(&meaning));
         view! {
             <li class="saying">
                 <span class="saying__who">{member.to_string()}</span>

@@ -3,14 +3,15 @@
 use leptos::prelude::*;
 use web_sys::KeyboardEvent;
 
+use super::RaftContext;
 use super::actions::Actions;
 use super::experiments::Experiments;
 use super::notes::{EtcdOutput, Invariants};
 use super::settings::Settings;
+use crate::context::context;
 use crate::derived::distinct;
 use crate::dom;
 use crate::learn::open_lesson;
-use crate::page::{Page, page};
 use crate::text::{Message, label, t};
 use crate::widgets::IconButton;
 use orrery_i18n::{raft, raft_labels as labels};
@@ -24,7 +25,7 @@ const SETTINGS: &str = "raft-settings";
 
 #[component]
 pub fn RaftPanel() -> impl IntoView {
-    let page = page();
+    let cx: RaftContext = context();
     view! {
         <div class="raft-panel">
             <h2>{t(&labels::TITLE)}</h2>
@@ -34,9 +35,9 @@ pub fn RaftPanel() -> impl IntoView {
             <h3 class="raft__title">{t(&labels::TRY)}</h3>
             <Experiments/>
             <Actions name="raft-panel"/>
-            {fold(page, &raft::LESSONS, lessons)}
-            {fold(page, &raft::SETTINGS, |_| view! { <Settings/> }.into_any())}
-            {notes(page)}
+            {fold(cx, &raft::LESSONS, lessons)}
+            {fold(cx, &raft::SETTINGS, |_| view! { <Settings/> }.into_any())}
+            {notes(cx)}
         </div>
     }
 }
@@ -44,7 +45,7 @@ pub fn RaftPanel() -> impl IntoView {
 /// One row with the things to try, or with the actions of the selection.
 #[component]
 pub fn Toolbar() -> impl IntoView {
-    let page = page();
+    let cx: RaftContext = context();
     let is_open = RwSignal::new(false);
     let close = move |event: KeyboardEvent| {
         if event.key() == "Escape" && is_open.get_untracked() {
@@ -67,9 +68,9 @@ pub fn Toolbar() -> impl IntoView {
             />
             <Show when=move || is_open.get()>
                 <div class="raft__popover">
-                    <Show when=move || !page.mode.has_lesson()><Members/></Show>
+                    <Show when=move || !cx.mode.has_lesson()><Members/></Show>
                     <Settings/>
-                    {notes(page)}
+                    {notes(cx)}
                 </div>
             </Show>
         </div>
@@ -77,7 +78,7 @@ pub fn Toolbar() -> impl IntoView {
 }
 
 /// Renders a folded section, whose content exists only while it is open.
-fn fold(page: Page, title: Message, content: fn(Page) -> AnyView) -> AnyView {
+fn fold(cx: RaftContext, title: Message, content: fn(RaftContext) -> AnyView) -> AnyView {
     let is_open = RwSignal::new(false);
     let follow = move |event: web_sys::Event| {
         let section = event_target::<web_sys::Element>(&event);
@@ -91,29 +92,29 @@ fn fold(page: Page, title: Message, content: fn(Page) -> AnyView) -> AnyView {
     view! {
         <details class="raft__fold" on:toggle=dom::while_mounted(follow)>
             <summary>{t(title)}</summary>
-            {move || is_open.get().then(|| content(page))}
+            {move || is_open.get().then(|| content(cx))}
         </details>
     }
     .into_any()
 }
 
-fn notes(page: Page) -> AnyView {
-    fold(page, &labels::NOTES, |_| view! { <Invariants/><EtcdOutput/> }.into_any())
+fn notes(cx: RaftContext) -> AnyView {
+    fold(cx, &labels::NOTES, |_| view! { <Invariants/><EtcdOutput/> }.into_any())
 }
 
 /// The choice between a sandbox of some size and the etcd of the user's cluster.
 #[component]
 fn Members() -> impl IntoView {
-    let page = page();
-    let raft = page.store.raft;
+    let cx: RaftContext = context();
+    let raft = cx.store.raft;
     let chosen = distinct(move || raft.with(|raft| raft.troupe));
     let voters = distinct(move || raft.with(|raft| (raft.quorum(), raft.voters)));
     let majority = move || {
         let (quorum, voters) = voters.get();
-        (voters > 0).then(|| labels::majority_of(quorum, voters).text(page.lang.get()))
+        (voters > 0).then(|| labels::majority_of(quorum, voters).text(cx.lang.get()))
     };
     let option = move |members: SandboxMembers| {
-        let lang = page.lang.get();
+        let lang = cx.lang.get();
         let (value, text) = match members {
             SandboxMembers::Cluster => (String::new(), labels::OWN_CLUSTER[lang].to_owned()),
             SandboxMembers::Alone(count) => {
@@ -130,8 +131,8 @@ fn Members() -> impl IntoView {
     };
     let choose = move |event: web_sys::Event| {
         let count = event_target_value(&event).parse();
-        page.selected.set(None);
-        page.send(Intent::Troupe(count.map_or(SandboxMembers::Cluster, SandboxMembers::Alone)));
+        cx.selected.set(None);
+        cx.send(Intent::Troupe(count.map_or(SandboxMembers::Cluster, SandboxMembers::Alone)));
     };
     view! {
         <div class="raft__members">
@@ -144,18 +145,18 @@ fn Members() -> impl IntoView {
     }
 }
 
-fn lessons(page: Page) -> AnyView {
+fn lessons(cx: RaftContext) -> AnyView {
     let button = move |ExampleView { id, title, about, .. }: ExampleView| {
-        let lang = page.lang.get();
+        let lang = cx.lang.get();
         let name = id.to_string();
         view! {
-            <button type="button" data-scene=name on:click=move |_| open_lesson(page, &id)>
+            <button type="button" data-scene=name on:click=move |_| open_lesson(cx.to(), &id)>
                 <strong>{title[lang].to_string()}</strong>" "
                 <span>{about[lang].to_string()}</span>
             </button>
         }
     };
-    let lessons = page.store.examples.with(|groups| {
+    let lessons = cx.store.examples.with(|groups| {
         groups.iter().find(|group| group.id == RAFT).map(|group| group.examples.clone())
     });
     let buttons = lessons.into_iter().flatten().map(button).collect_view();

@@ -6,8 +6,8 @@ use smol_str::SmolStr;
 use wasm_bindgen::JsCast;
 use web_sys::{HtmlElement, MouseEvent, PointerEvent};
 
+use super::RaftContext;
 use crate::dom;
-use crate::page::Page;
 use crate::widgets::menu::{Group, Item};
 use orrery_i18n::{cluster, raft};
 use orrery_ui_model::intent::Intent;
@@ -57,8 +57,8 @@ impl Drag {
     }
 
     /// Drops the member: into the partition of a nearby member, otherwise into a new one.
-    pub fn drop(self, page: Page, layout: &RingLayout) {
-        let action = page.store.raft.with_untracked(|raft| {
+    pub fn drop(self, cx: RaftContext, layout: &RingLayout) {
+        let action = cx.store.raft.with_untracked(|raft| {
             let count = raft.members.len();
             let home = layout.seat(self.at);
             let (width, height) = layout.member;
@@ -74,18 +74,18 @@ impl Drag {
             };
             RaftAction::Groups(raft.regrouped(self.at, target))
         });
-        page.send(Intent::Raft(action));
+        cx.send(Intent::Raft(action));
     }
 }
 
 /// Opens the menu of partitions and link cuts for a member.
-pub fn open_links_menu(page: Page, event: &MouseEvent, name: &SmolStr) {
-    let lang = page.lang.get_untracked();
+pub fn open_links_menu(cx: RaftContext, event: &MouseEvent, name: &SmolStr) {
+    let lang = cx.lang.get_untracked();
     let item = move |label: String, action: RaftAction, checked: bool| Item {
         checked,
-        ..Item::new(&label, move || page.send(Intent::Raft(action.clone())))
+        ..Item::new(&label, move || cx.send(Intent::Raft(action.clone())))
     };
-    let groups = page.store.raft.with_untracked(|raft| {
+    let groups = cx.store.raft.with_untracked(|raft| {
         let at = raft.members.iter().position(|member| member.name == *name)?;
         let groups = raft.groups();
         let last = groups.iter().copied().max().unwrap_or(0);
@@ -121,6 +121,6 @@ pub fn open_links_menu(page: Page, event: &MouseEvent, name: &SmolStr) {
         ])
     });
     if let Some(groups) = groups {
-        page.menu.open_below(event, raft::CABLES[lang].to_string(), groups);
+        cx.menu.open_below(event, raft::CABLES[lang].to_string(), groups);
     }
 }

@@ -3,9 +3,10 @@
 use leptos::html;
 use leptos::prelude::*;
 
+use super::RaftContext;
+use crate::context::context;
 use crate::derived::{distinct, memo};
 use crate::dom;
-use crate::page::page;
 use crate::text::t;
 use orrery_i18n::raft;
 use orrery_i18n::raft_labels::ELECTION_TIMER;
@@ -19,8 +20,8 @@ use super::partitions::Drag;
 
 #[component]
 pub fn Ring() -> impl IntoView {
-    let page = page();
-    let raft = page.store.raft;
+    let cx: RaftContext = context();
+    let raft = cx.store.raft;
     let members = distinct(move || raft.with(|raft| (raft.members.len(), raft.name_chars())));
     provide_context(RwSignal::new(None::<Drag>));
     let node = NodeRef::<html::Div>::new();
@@ -45,7 +46,7 @@ pub fn Ring() -> impl IntoView {
         >
             <Links layout=layout/>
             <Client/>
-            <p class="ring__legend">{move || *page.lang.get().pick(&ELECTION_TIMER)}</p>
+            <p class="ring__legend">{move || *cx.lang.get().pick(&ELECTION_TIMER)}</p>
             <For
                 each=move || 0..members.get().0
                 key=|at| *at
@@ -59,7 +60,7 @@ pub fn Ring() -> impl IntoView {
 /// The links between members, with cut links marked.
 #[component]
 fn Links(layout: Memo<RingLayout>) -> impl IntoView {
-    let raft = page().store.raft;
+    let raft = context::<RaftContext>().store.raft;
     // Redraw the lines only when the cuts, the sides or the leader change.
     let snapshot = distinct(move || {
         raft.with(|raft| {

@@ -2,9 +2,10 @@
 
 use leptos::prelude::*;
 
+use super::RaftContext;
+use crate::context::context;
 use crate::derived::distinct;
 use crate::dom;
-use crate::page::{Page, page};
 use crate::text::{Message, t};
 use crate::widgets::Slider;
 use orrery_i18n::{Texts, raft, raft_labels as labels};
@@ -71,8 +72,8 @@ const SETTINGS: [Setting; 6] = [
 /// The sliders, with a warning if the settings make leadership unstable.
 #[component]
 pub fn Settings() -> impl IntoView {
-    let page = page();
-    let raft = page.store.raft;
+    let cx: RaftContext = context();
+    let raft = cx.store.raft;
     // etcd's error message for timeouts that it rejects.
     let error = RwSignal::new(None::<String>);
     let warning = distinct(move || raft.with(|raft| raft.cables.stability_warning(raft.timing)));
@@ -92,7 +93,7 @@ pub fn Settings() -> impl IntoView {
                 {move || {
                     let instability = warning.get().filter(|_| error.with(Option::is_none));
                     instability
-                        .map(|it| raft::stability_warning(it).text(page.lang.get()))
+                        .map(|it| raft::stability_warning(it).text(cx.lang.get()))
                 }}
             </p>
         </div>
@@ -108,13 +109,13 @@ fn TimersButton(
     /// The tooltip.
     hint: &'static Texts,
 ) -> impl IntoView {
-    let page = page();
+    let cx: RaftContext = context();
     view! {
         <button
             type="button"
             class="button"
             data-tip=t(hint)
-            on:click=move |_| page.send(Intent::Raft(RaftAction::Timers { aligned }))
+            on:click=move |_| cx.send(Intent::Raft(RaftAction::Timers { aligned }))
         >
             {t(label)}
         </button>
@@ -127,8 +128,8 @@ fn SettingSlider(
     /// Set to etcd's error message if it rejects the value.
     error: RwSignal<Option<String>>,
 ) -> impl IntoView {
-    let page = page();
-    let raft = page.store.raft;
+    let cx: RaftContext = context();
+    let raft = cx.store.raft;
     let Setting { title, unit, stops, read, to_action } = setting;
     let label = t(title);
     let value = distinct(move || raft.with(|raft| read(raft)));
@@ -139,7 +140,7 @@ fn SettingSlider(
         let rejection =
             if let RaftAction::Timing(timing) = &action { timing.refusal() } else { None };
         if rejection.is_none() {
-            page.send(Intent::Raft(action));
+            cx.send(Intent::Raft(action));
         }
         error.set(rejection);
     };
@@ -161,44 +162,44 @@ fn SettingSlider(
 struct Switch {
     label: Message,
     /// Whether it has an effect at present.
-    applies: fn(Page) -> bool,
-    read: fn(Page) -> bool,
-    write: fn(Page, bool),
+    applies: fn(RaftContext) -> bool,
+    read: fn(RaftContext) -> bool,
+    write: fn(RaftContext, bool),
 }
 
 const SWITCHES: [Switch; 4] = [
     Switch {
         label: &labels::REAL_TIME,
-        applies: |page| !page.mode.is_interactive(),
-        read: |page| page.raft.is_real_time.get(),
-        write: |page, is_on| page.raft.is_real_time.set(is_on),
+        applies: |cx| !cx.mode.is_interactive(),
+        read: |cx| cx.raft.is_real_time.get(),
+        write: |cx, is_on| cx.raft.is_real_time.set(is_on),
     },
     Switch {
         label: &raft::FOLD,
         applies: |_| true,
-        read: |page| page.store.raft.with(|raft| raft.folds),
-        write: |page, is_on| page.send(Intent::Fold(is_on)),
+        read: |cx| cx.store.raft.with(|raft| raft.folds),
+        write: |cx, is_on| cx.send(Intent::Fold(is_on)),
     },
     Switch {
         label: &labels::FOLD_REPEATS,
-        applies: |page| !page.mode.has_lesson(),
-        read: |page| page.store.raft.with(|raft| !raft.shows_repeats),
-        write: |page, is_on| page.send(Intent::ShowRepeats(!is_on)),
+        applies: |cx| !cx.mode.has_lesson(),
+        read: |cx| cx.store.raft.with(|raft| !raft.shows_repeats),
+        write: |cx, is_on| cx.send(Intent::ShowRepeats(!is_on)),
     },
     Switch {
         label: &labels::SHOW_PROGRESS,
         applies: |_| true,
-        read: |page| page.raft.shows_progress.get(),
-        write: |page, is_on| page.raft.shows_progress.set(is_on),
+        read: |cx| cx.raft.shows_progress.get(),
+        write: |cx, is_on| cx.raft.shows_progress.set(is_on),
     },
 ];
 
 fn checkbox(Switch { label, applies, read, write }: Switch) -> AnyView {
-    let page = page();
-    let is_on = distinct(move || read(page));
-    let toggle = move |_| write(page, !is_on.get_untracked());
+    let cx: RaftContext = context();
+    let is_on = distinct(move || read(cx));
+    let toggle = move |_| write(cx, !is_on.get_untracked());
     view! {
-        <label class="dials__switch" hidden=move || !applies(page)>
+        <label class="dials__switch" hidden=move || !applies(cx)>
             <input type="checkbox" prop:checked=is_on on:change=dom::while_mounted(toggle)/>
             {t(label)}
         </label>

@@ -2,10 +2,11 @@
 
 use leptos::prelude::*;
 
+use super::RaftContext;
 use super::client::{ClientCommand, last_command};
 use crate::console::terminal::TraceButton;
+use crate::context::context;
 use crate::derived::{distinct, memo};
-use crate::page::{Page, page};
 use crate::text::t;
 use orrery_i18n::{raft, raft_labels as labels};
 use orrery_view::raft::RaftWrite;
@@ -13,16 +14,16 @@ use orrery_view::story::{ActivityEvent, WriteStage};
 
 #[component]
 pub fn Writes() -> impl IntoView {
-    let page = page();
-    let command = last_command(page);
-    let current = memo(move || match page.store.last_event.get() {
+    let cx: RaftContext = context();
+    let command = last_command(cx);
+    let current = memo(move || match cx.store.last_event.get() {
         Some(ActivityEvent::Explained(stage, _)) => stage,
         _ => None,
     });
     let stage = move |stage: WriteStage| {
         let is_current = move || (current.get() == Some(stage)).then_some("step");
         view! {
-            <li aria-current=is_current>{move || raft::write_stage(stage)[page.lang.get()]}</li>
+            <li aria-current=is_current>{move || raft::write_stage(stage)[cx.lang.get()]}</li>
         }
     };
     let is_done = move || command.get().is_some_and(|it| it.answer.as_deref() == Some("OK"));
@@ -33,7 +34,7 @@ pub fn Writes() -> impl IntoView {
                 {subject.map(|subject| view! { <TraceButton subject=subject/> })}
                 <samp>
                     {answer}
-                    {move || page.store.busy.get().then(|| raft::NO_RESPONSE[page.lang.get()])}
+                    {move || cx.store.busy.get().then(|| raft::NO_RESPONSE[cx.lang.get()])}
                 </samp>
             </p>
         }
@@ -45,22 +46,22 @@ pub fn Writes() -> impl IntoView {
                 {WriteStage::ALL.map(stage).collect_view()}
             </ol>
             {move || command.get().map(echo)}
-            {list(page)}
+            {list(cx)}
         </div>
     }
 }
 
-fn list(page: Page) -> AnyView {
-    let writes = distinct(move || page.store.raft.with(|raft| raft.writes.clone()));
+fn list(cx: RaftContext) -> AnyView {
+    let writes = distinct(move || cx.store.raft.with(|raft| raft.writes.clone()));
     let item = move |write: RaftWrite| {
         view! {
             <li data-outcome=write.outcome.slug()>
                 <code>{write.label.to_string()}</code>" "
-                {page.lang.get().pick(&write.text).to_string()}
+                {cx.lang.get().pick(&write.text).to_string()}
             </li>
         }
     };
-    let label = move || *page.lang.get().pick(&labels::WRITES);
+    let label = move || *cx.lang.get().pick(&labels::WRITES);
     view! {
         <ol class="raft__writes" tabindex="0" aria-label=label>
             {move || writes.get().into_iter().rev().map(item).collect_view()}

@@ -5,10 +5,11 @@ use std::time::Duration;
 use leptos::html;
 use leptos::prelude::*;
 
+use super::ShareContext;
+use crate::context::context;
 use crate::dom;
 use crate::embed::pane_of;
 use crate::icons::Icon;
-use crate::page::page;
 use crate::text::{Message, label, t};
 use crate::widgets::segmented::titled;
 use crate::widgets::tabs::{panel_id, tab_id};
@@ -52,13 +53,13 @@ struct ShareOptions {
 
 impl ShareOptions {
     fn new(workspace: Workspace) -> Self {
-        let page = workspace.page;
-        let view = pane_of(page.centre.get_untracked());
+        let cx = workspace.cx;
+        let view = pane_of(cx.centre.get_untracked());
         // An open story is what the link is for.
-        let walkthrough = page.store.story.with_untracked(|it| Some(it.as_ref()?.subject.clone()));
-        let selected = walkthrough.clone().or(page.selected.get_untracked());
+        let walkthrough = cx.store.story.with_untracked(|it| Some(it.as_ref()?.subject.clone()));
+        let selected = walkthrough.clone().or(cx.selected.get_untracked());
         // An open drill has a player too, but it belongs to the user's cluster and its fault.
-        let lesson = page.store.lesson.get_untracked();
+        let lesson = cx.store.lesson.get_untracked();
         let lesson = lesson.filter(|it| !(it.hides_causes && it.id.is_empty()));
         Self {
             // Whoever gets a lesson wants to take it from its first step.
@@ -66,20 +67,20 @@ impl ShareOptions {
             unselected: StoredValue::new(workspace.document_at(OpenAt::Current, walkthrough).hash),
             lang: RwSignal::new(0),
             theme: RwSignal::new(0),
-            pins_cluster: crate::url::pins_cluster(page),
-            picture: StoredValue::new(crate::picture_choice::params(page)),
+            pins_cluster: crate::url::pins_cluster(*cx),
+            picture: StoredValue::new(crate::picture_choice::params(cx.to())),
             panes: RwSignal::new(vec![view, Pane::Time]),
             saved: StoredValue::new(
                 [OpenAt::Current, OpenAt::Start]
                     .map(|start_at| workspace.document_at(start_at, selected.clone())),
             ),
             lesson: StoredValue::new(lesson.map(|it| {
-                let title = page.lang.get_untracked().pick(&it.title);
+                let title = cx.lang.get_untracked().pick(&it.title);
                 (js_sys::encode_uri_component(title).into(), it.total)
             })),
-            sketch: StoredValue::new(match page.store.is_large.get_untracked() {
+            sketch: StoredValue::new(match cx.store.is_large.get_untracked() {
                 true => placeholder(&Picture::default()),
-                false => page.store.picture.with_value(placeholder),
+                false => cx.store.picture.with_value(placeholder),
             }),
         }
     }
@@ -153,7 +154,7 @@ pub(super) fn copy(text: &str, copied: RwSignal<Option<bool>>) {
 /// The link field and its copy button.
 #[component]
 fn Link(link: Memo<String>, options: ShareOptions) -> impl IntoView {
-    let page = page();
+    let cx: ShareContext = context();
     let field: NodeRef<html::Input> = NodeRef::new();
     let copied = RwSignal::new(None);
     let is_copied = move || copied.get() == Some(true);
@@ -167,7 +168,7 @@ fn Link(link: Memo<String>, options: ShareOptions) -> impl IntoView {
     Effect::new(move || _ = copy_failed.get().then(select));
     let on_copy = move |_| copy(&link.get_untracked(), copied);
     let label = move || {
-        let lang = page.lang.get();
+        let lang = cx.lang.get();
         if is_copied() { chrome::COPIED[lang] } else { share::COPY[lang] }
     };
     view! {
@@ -203,10 +204,10 @@ fn Note(
     /// Whether the browser denied clipboard access.
     copy_failed: Signal<bool>,
 ) -> impl IntoView {
-    let page = page();
+    let cx: ShareContext = context();
     let is_long = move || link.with(|link| link.len() > SAFE_LINK_CHARS);
     let message = move || {
-        let lang = page.lang.get();
+        let lang = cx.lang.get();
         let length = link.with(String::len);
         match (copy_failed.get(), is_long()) {
             (true, _) => share::COPY_DENIED[lang].to_string(),
@@ -238,9 +239,9 @@ fn Note(
 /// The controls for the link's start time, language and theme.
 #[component]
 fn Choices(options: ShareOptions) -> impl IntoView {
-    let page = page();
-    let moment = page.store.clock.with_untracked(|clock| instant(clock.time));
-    let here = Signal::derive(move || share::moment(&moment).plain(page.lang.get()));
+    let cx: ShareContext = context();
+    let moment = cx.store.clock.with_untracked(|clock| instant(clock.time));
+    let here = Signal::derive(move || share::moment(&moment).plain(cx.lang.get()));
     let row = |name: &'static str, title: Message, labels: Vec<Signal<String>>, chosen| {
         titled(name, title, labels.into_iter().enumerate().collect(), chosen)
     };
@@ -261,13 +262,13 @@ fn Choices(options: ShareOptions) -> impl IntoView {
 /// The link's QR code as a thumbnail, with the button that makes it `large`.
 #[component]
 fn QrCode(link: Memo<String>, large: RwSignal<bool>) -> impl IntoView {
-    let page = page();
+    let cx: ShareContext = context();
     let code = Memo::new(move |_| link.with(|link| QrImage::new(link)));
     view! {
         <div class="share__qr">
             {move || match code.get() {
                 Some(code) => view! {
-                    {code.view(share::CODE[page.lang.get()].to_string())}
+                    {code.view(share::CODE[cx.lang.get()].to_string())}
                     <Button on_click=move |_| large.set(true)>{t(&share::LARGE)}</Button>
                 }
                 .into_any(),
@@ -280,11 +281,11 @@ fn QrCode(link: Memo<String>, large: RwSignal<bool>) -> impl IntoView {
 /// The QR code at full window size, for a classroom. A click or Escape closes it.
 #[component]
 fn EnlargedQrCode(link: Memo<String>, large: RwSignal<bool>) -> impl IntoView {
-    let page = page();
+    let cx: ShareContext = context();
     dom::focus_soon("share-large");
     let on_key = dom::on_escape(move || large.set(false));
     let code = link.with_untracked(|link| QrImage::new(link));
-    let label = share::CODE[page.lang.get_untracked()].to_string();
+    let label = share::CODE[cx.lang.get_untracked()].to_string();
     view! {
         <button
             type="button"
@@ -304,13 +305,13 @@ fn EnlargedQrCode(link: Memo<String>, large: RwSignal<bool>) -> impl IntoView {
 /// The embed's panes, and a snippet for each supported platform.
 #[component]
 fn Embed(options: ShareOptions) -> impl IntoView {
-    let page = page();
+    let cx: ShareContext = context();
     let host = RwSignal::new(EmbedTarget::Html.slug());
     let snippet = Memo::new(move |_| {
         let chosen = EmbedTarget::ALL.into_iter().find(|it| it.slug() == host.get());
         let host = chosen.unwrap_or(EmbedTarget::Html);
         let appearance = options.appearance();
-        let lang = appearance.lang.unwrap_or(page.lang.get());
+        let lang = appearance.lang.unwrap_or(cx.lang.get());
         host.snippet(&base_url(), &appearance, &options.embedded(), lang)
     });
     let copied = RwSignal::new(None);
@@ -329,7 +330,7 @@ fn Embed(options: ShareOptions) -> impl IntoView {
                 />
                 <Button icon="copy" on_click=on_copy>
                     {move || {
-                        let lang = page.lang.get();
+                        let lang = cx.lang.get();
                         let is_copied = copied.get() == Some(true);
                         if is_copied { chrome::COPIED[lang] } else { chrome::COPY[lang] }
                     }}
@@ -362,7 +363,7 @@ fn tab(host: EmbedTarget) -> Tab {
         EmbedTarget::Jekyll => "Jekyll",
         EmbedTarget::Notion => "Notion",
     };
-    let lang = page().lang;
+    let lang = context::<ShareContext>().lang;
     Tab::new(host.slug(), Signal::derive(move || name(lang.get()).to_string()))
 }
 

@@ -17,7 +17,7 @@ pub fn ImageButtons(workspace: Workspace) -> impl IntoView {
         let module = dom::import("./lazy/pictures.js").await.ok();
         let parent = is_open.try_get_value().and(document().get_element_by_id(ID));
         let Some(parent) = parent else { return };
-        let lang = workspace.page.lang.get_untracked();
+        let lang = workspace.cx.lang.get_untracked();
         let Some(module) = module else {
             return parent.set_text_content(Some(texts::UNAVAILABLE[lang]));
         };

@@ -11,9 +11,17 @@ mod tutorial;
 
 use leptos::prelude::*;
 
+use crate::context::feature_context;
 use crate::workspace::Workspace;
 
 pub use dialog::ShareDialog;
+
+feature_context! {
+    ShareContext {
+        engine: crate::engine::Engine,
+        playback: crate::playback::Playback,
+    }
+}
 
 /// Returns a link to the session at the current time.
 pub fn link(workspace: Workspace) -> String {

@@ -11,7 +11,7 @@ use orrery_view::document::OpenAt;
 
 /// Renders them if a tutorial is open.
 pub(super) fn links(workspace: Workspace) -> Option<AnyView> {
-    let source = workspace.page.store.tutorial.source.get_untracked()?;
+    let source = workspace.cx.store.tutorial.source.get_untracked()?;
     let fragment = match source.address.is_empty() {
         true => workspace.document_at(OpenAt::Start, None).hash,
         false => format!("tutorial={}", source.address.replace('(', "%28").replace(')', "%29")),
@@ -29,7 +29,7 @@ fn line(workspace: Workspace, title: &'static Texts, text: String) -> AnyView {
     let shown = text.clone();
     let label = move || {
         let is_copied = copied.get() == Some(true);
-        (if is_copied { chrome::COPIED } else { chrome::COPY })[workspace.page.lang.get()]
+        (if is_copied { chrome::COPIED } else { chrome::COPY })[workspace.cx.lang.get()]
     };
     view! {
         <section class="share__part">

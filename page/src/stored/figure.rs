@@ -6,12 +6,13 @@ use web_sys::MouseEvent;
 use super::{Picture, dom_id};
 use crate::actions::open_context_menu;
 use crate::close_up::zoom;
+use crate::context::Context;
 use crate::derived::memo;
-use crate::page::{Centre, Page};
+use crate::page::Centre;
 use orrery_view::geometry::Rect;
 use orrery_view::stored::{Action, Figure, Outline, Span, TextLine};
 
-pub(super) fn render(page: Page, picture: Picture, key: String, is_button: bool) -> AnyView {
+pub(super) fn render(cx: Context, picture: Picture, key: String, is_button: bool) -> AnyView {
     let id = dom_id(&key);
     let figure = memo(move || {
         picture.figures.with(|all| all.iter().find(|it| it.key == key).cloned().unwrap_or_default())
@@ -41,7 +42,7 @@ pub(super) fn render(page: Page, picture: Picture, key: String, is_button: bool)
     let kind = object.as_ref().map(|id| id.kind.to_string());
     let name = object.as_ref().map(|id| id.name.to_string());
     let current = move || {
-        let selected = page.selected.get()?;
+        let selected = cx.selected.get()?;
         let id = selected.object()?;
         figure.with_untracked(|it| it.object() == Some(id)).then_some("true")
     };
@@ -52,20 +53,20 @@ pub(super) fn render(page: Page, picture: Picture, key: String, is_button: bool)
     let on_click = move |event: MouseEvent| {
         event.stop_propagation();
         match figure.with_untracked(|it| it.action.clone()) {
-            Some(Action::Select(id)) => page.select(id.into()),
-            Some(Action::OpenObjects) => page.show_view(Centre::Objects),
+            Some(Action::Select(id)) => cx.select(id.into()),
+            Some(Action::OpenObjects) => cx.show_view(Centre::Objects),
             None => {}
         }
     };
     let look_inside = move |_: MouseEvent| {
         let id = figure.with_untracked(|it| it.object().cloned());
         if let Some(id) = id.filter(|id| matches!(id.kind.as_str(), "Pod" | "Service")) {
-            zoom(page, id);
+            zoom(cx.to(), id);
         }
     };
     let on_menu = move |event: MouseEvent| {
         if let Some(id) = &object {
-            open_context_menu(page, &event, &id.clone().into(), &id.name);
+            open_context_menu(cx, &event, &id.clone().into(), &id.name);
         }
     };
     view! {

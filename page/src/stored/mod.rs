@@ -5,13 +5,13 @@ mod figure;
 use leptos::prelude::*;
 use web_sys::KeyboardEvent;
 
+use crate::context::{Context, context};
 use crate::derived::{distinct, memo};
 use crate::dom;
-use crate::page::page;
 use crate::store::set_if_changed;
 use orrery_i18n::stored as texts;
 use orrery_view::focus::Part;
-use orrery_view::stored::{Context, Figure, Phrase, draw, neighbor};
+use orrery_view::stored::{self, Figure, Phrase, draw, neighbor};
 
 /// What the figures of one picture share.
 #[derive(Clone, Copy)]
@@ -62,19 +62,19 @@ impl Picture {
 /// The objects in etcd. It fills its parent, which must have a definite size.
 #[component]
 pub fn Stored() -> impl IntoView {
-    let page = page();
+    let cx: Context = context();
     let root = NodeRef::<leptos::html::Div>::new();
     let size = RwSignal::new((0.0, 0.0));
     dom::on_resize(root, move |width, height| set_if_changed(size, (width, height)));
-    let marked = distinct(move || page.store.step.with(|step| step.changed.clone()));
-    let outlines_app = memo(move || page.store.focus.with(|it| it.shows(Part::ControlPlane)));
+    let marked = distinct(move || cx.store.step.with(|step| step.changed.clone()));
+    let outlines_app = memo(move || cx.store.focus.with(|it| it.shows(Part::ControlPlane)));
     let picture = Picture::new(memo(move || {
-        let lang = page.lang.get();
+        let lang = cx.lang.get();
         let (width, height) = size.get();
-        let contents = page.store.stored.contents.get();
+        let contents = cx.store.stored.contents.get();
         let words = |phrase: Phrase| texts::phrase(phrase, lang);
         draw(
-            Context {
+            stored::Context {
                 contents: &contents,
                 marked: &marked.get(),
                 outlines_app: outlines_app.get(),
@@ -93,13 +93,13 @@ pub fn Stored() -> impl IntoView {
             class="stored"
             node_ref=root
             role="group"
-            aria-label=move || texts::TITLE[page.lang.get()]
+            aria-label=move || texts::TITLE[cx.lang.get()]
             on:keydown=move |event| picture.on_key(&event)
         >
             <For
                 each=move || keys.get()
                 key=|key| key.clone()
-                children=move |(key, is_button)| figure::render(page, picture, key, is_button)
+                children=move |(key, is_button)| figure::render(cx, picture, key, is_button)
             />
         </div>
     }
@@ -108,10 +108,10 @@ pub fn Stored() -> impl IntoView {
 /// What the last command did, in two or three words. It is empty without such a command.
 #[component]
 pub fn CommandPill() -> impl IntoView {
-    let page = page();
+    let cx: Context = context();
     move || {
-        let command = page.store.stored.command.get()?;
-        let lang = page.lang.get();
+        let command = cx.store.stored.command.get()?;
+        let lang = cx.lang.get();
         let class = dom::classes("command-pill", &[("refused", command.is_refused())]);
         let label = texts::sentence(&command, lang);
         let tip = label.clone();

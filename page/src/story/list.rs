@@ -4,10 +4,11 @@ use std::time::Duration;
 
 use leptos::prelude::*;
 
+use super::StoryContext;
 use super::{current, subject};
 use crate::derived::{distinct, memo};
 use crate::icons::Icon;
-use crate::page::{Dialog, Page};
+use crate::page::Dialog;
 use crate::text::PlainText;
 use crate::widgets::IconButton;
 use orrery_i18n::{narrator as texts, story};
@@ -20,7 +21,7 @@ use orrery_view::walkthrough::Step;
 const HEXAGON: &str = r#"<path d="M7 .8l6.200 3.600v7.200L7 15.200.8 11.600V4.400z"/>"#;
 
 /// Returns whether what has just happened concerns a subject.
-pub fn concerns(page: Page, subject: &Subject) -> bool {
+pub fn concerns(cx: StoryContext, subject: &Subject) -> bool {
     let is_in = |step: &Step| match subject {
         Subject::Object(id) => {
             let is_host = |it: &Location| matches!(it, Location::Part(host, _) if *host == id.name);
@@ -29,12 +30,12 @@ pub fn concerns(page: Page, subject: &Subject) -> bool {
         }
         _ => false,
     };
-    page.store.narration.with(|it| it.iter().flat_map(|it| &it.steps).any(is_in))
+    cx.store.narration.with(|it| it.iter().flat_map(|it| &it.steps).any(is_in))
 }
 
 /// Renders the list, if there are steps.
-pub fn list(page: Page) -> AnyView {
-    let store = page.store;
+pub fn list(cx: StoryContext) -> AnyView {
+    let store = cx.store;
     let is_open = memo(move || subject(store).is_some());
     let steps = memo(move || match is_open.get() {
         true => store.story.get().map(|it| it.steps.clone()).unwrap_or_default(),
@@ -48,21 +49,21 @@ pub fn list(page: Page) -> AnyView {
     });
     let ago = move || {
         let seconds = ago.get().filter(|it| *it > 0)?;
-        Some(texts::ago(&brief(Duration::from_secs(seconds), page)).text(page.lang.get()))
+        Some(texts::ago(&brief(Duration::from_secs(seconds), cx)).text(cx.lang.get()))
     };
     let title =
-        move || (if is_open.get() { texts::STEPS } else { texts::WHAT_HAPPENED })[page.lang.get()];
+        move || (if is_open.get() { texts::STEPS } else { texts::WHAT_HAPPENED })[cx.lang.get()];
     let share = move |_| {
-        open_if_live(page);
-        page.after_story(Box::new(move || page.dialog.set(Some(Dialog::Share))));
+        open_if_live(cx);
+        cx.after_story(Box::new(move || cx.dialog.set(Some(Dialog::Share))));
     };
     let section = move || {
         view! {
             <section class="happened">
                 <div class="happened__head">
-                    <h3>{title}</h3>
+                    <h2>{title}</h2>
                     <span>{ago}</span>
-                    {(!page.mode.is_embed()).then(|| view! {
+                    {(!cx.mode.is_embed()).then(|| view! {
                         <IconButton icon="share" label=crate::text::label(&texts::SHARE) on_click=share/>
                     })}
                 </div>
@@ -70,7 +71,7 @@ pub fn list(page: Page) -> AnyView {
                     <For
                         each=move || 0..count.get()
                         key=|at| *at
-                        children=move |at| item(page, at, memo(move || steps.with(|it| it.get(at).cloned())), now)
+                        children=move |at| item(cx, at, memo(move || steps.with(|it| it.get(at).cloned())), now)
                     />
                 </ol>
             </section>
@@ -80,30 +81,35 @@ pub fn list(page: Page) -> AnyView {
     (move || has_steps.get().then(section)).into_any()
 }
 
-fn brief(time: Duration, page: Page) -> String {
-    let lang = page.lang.get();
+fn brief(time: Duration, cx: StoryContext) -> String {
+    let lang = cx.lang.get();
     match time.as_secs() {
         seconds @ ..120 => texts::seconds(seconds).text(lang),
         seconds => texts::minutes(seconds / 60).text(lang),
     }
 }
 
-fn open_if_live(page: Page) {
-    if let Some(narration) = page.store.narration.get_untracked() {
-        super::open(page, narration.subject.clone());
+fn open_if_live(cx: StoryContext) {
+    if let Some(narration) = cx.store.narration.get_untracked() {
+        super::open(cx, narration.subject.clone());
     }
 }
 
-fn item(page: Page, at: usize, step: Memo<Option<Step>>, now: Memo<Option<usize>>) -> AnyView {
+fn item(
+    cx: StoryContext,
+    at: usize,
+    step: Memo<Option<Step>>,
+    now: Memo<Option<usize>>,
+) -> AnyView {
     let is_now = move || now.get() == Some(at);
     let is_key = move || {
         now.get().is_none()
-            && page.store.narration.with(|it| it.as_ref().is_some_and(|it| it.key == Some(at)))
+            && cx.store.narration.with(|it| it.as_ref().is_some_and(|it| it.key == Some(at)))
     };
     let is_failure = memo(move || step.with(|it| it.as_ref().is_some_and(Step::is_failure)));
     let texts = move || {
         let content = step.get()?.content;
-        let lang = page.lang.get();
+        let lang = cx.lang.get();
         Some(view! {
             <span class="happened__heading"><PlainText sentence=story::step(&content, lang)/></span>
             " "
@@ -111,8 +117,8 @@ fn item(page: Page, at: usize, step: Memo<Option<Step>>, now: Memo<Option<usize>
         })
     };
     let go = move |_| {
-        open_if_live(page);
-        page.after_story(Box::new(move || page.send(Intent::Seek(SeekTo::Step(at)))));
+        open_if_live(cx);
+        cx.after_story(Box::new(move || cx.send(Intent::Seek(SeekTo::Step(at)))));
     };
     view! {
         <li
@@ -126,15 +132,15 @@ fn item(page: Page, at: usize, step: Memo<Option<Step>>, now: Memo<Option<usize>
                     <span class:unseen=is_failure>{at + 1}</span>
                 </span>
                 <span class="walkthrough__title">{texts}</span>
-                {move || step.get().and_then(|it| it.story()?.census.clone()).map(|it| census(page, it))}
+                {move || step.get().and_then(|it| it.story()?.census.clone()).map(|it| census(cx, it))}
             </button>
         </li>
     }
     .into_any()
 }
 
-fn census(page: Page, Census { workload, pods, ready, wanted }: Census) -> AnyView {
-    let slot = page.store.objects.cell(&workload).and_then(|it| it.with_untracked(|it| it.slot));
+fn census(cx: StoryContext, Census { workload, pods, ready, wanted }: Census) -> AnyView {
+    let slot = cx.store.objects.cell(&workload).and_then(|it| it.with_untracked(|it| it.slot));
     let color =
         slot.map_or("--owner:var(--ink-3)".to_owned(), |it| format!("--owner:var(--owner-{it})"));
     let pod = |state: orrery_view::pod::PodDisplayState| {
@@ -143,7 +149,7 @@ fn census(page: Page, Census { workload, pods, ready, wanted }: Census) -> AnyVi
     view! {
         <span class="happened__census" class:happened__census--whole=ready == wanted>
             <span class="happened__pods" style=color aria-hidden="true">{pods.into_iter().map(pod).collect_view()}</span>
-            {texts::census(ready, wanted).text(page.lang.get())}
+            {texts::census(ready, wanted).text(cx.lang.get())}
         </span>
     }
     .into_any()

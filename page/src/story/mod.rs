@@ -10,9 +10,10 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 
+use crate::context::feature_context;
 use crate::derived::{distinct, memo};
 use crate::dom;
-use crate::page::{Centre, LayoutPanel, Page};
+use crate::page::{Centre, LayoutPanel};
 use crate::panel::application::application;
 use crate::store::{ViewStore, set_if_changed};
 use crate::timebar::PLAY_BUTTON;
@@ -21,6 +22,13 @@ use orrery_ui_model::mode::Steps;
 use orrery_view::story::{StoryAction, StoryView};
 use orrery_view::subject::{ObjectId, Subject};
 use orrery_view::walkthrough::{Step, current_step};
+
+feature_context! {
+    StoryContext {
+        story: StoryState,
+        editor: crate::editor::EditorState,
+    }
+}
 
 #[derive(Clone, Copy, Default)]
 pub struct StoryState {
@@ -53,137 +61,137 @@ pub fn subject(store: ViewStore) -> Option<Subject> {
 }
 
 /// Returns a memo of the line of the open file that matters to the current step.
-pub fn marked_line(page: Page) -> Memo<Option<u32>> {
-    let current = current(page.store);
+pub fn marked_line(cx: StoryContext) -> Memo<Option<u32>> {
+    let current = current(cx.store);
     memo(move || {
         let at = current.get()?;
-        let line = with_steps(page.store, |steps| steps.get(at)?.story()?.line.clone())?;
-        let file = page.editor.files.active().filter(|file| file.name == line.file)?;
+        let line = with_steps(cx.store, |steps| steps.get(at)?.story()?.line.clone())?;
+        let file = cx.editor.files.active().filter(|file| file.name == line.file)?;
         let is_unchanged = file.text.with(|text| {
             let found = text.lines().nth((line.number as usize).saturating_sub(1));
             found.is_some_and(|it| it.trim() == line.text)
         });
-        (is_unchanged && !has_edits(page)).then_some(line.number)
+        (is_unchanged && !has_edits(cx)).then_some(line.number)
     })
 }
 
 /// Returns whether the open file has changed since it was applied.
-fn has_edits(page: Page) -> bool {
-    let Some((name, text)) = page.editor.active_file() else { return false };
-    page.store.applied.with_untracked(|all| all.iter().any(|it| it.name == name && it.text != text))
+fn has_edits(cx: StoryContext) -> bool {
+    let Some((name, text)) = cx.editor.active_file() else { return false };
+    cx.store.applied.with_untracked(|all| all.iter().any(|it| it.name == name && it.text != text))
 }
 
 /// Asks for the story of the Apply that was just sent. The engine knows whether it is due.
-pub fn play_first(page: Page) {
-    let can_skip = !page.mode.is_embed() || document().get_element_by_id(PLAY_BUTTON).is_some();
-    if !can_skip || page.centre.get_untracked() != Centre::Map {
+pub fn play_first(cx: StoryContext) {
+    let can_skip = !cx.mode.is_embed() || document().get_element_by_id(PLAY_BUTTON).is_some();
+    if !can_skip || cx.centre.get_untracked() != Centre::Map {
         return;
     }
     // Skip is offered at once, even if the engine has yet to load.
-    if page.store.clock.with_untracked(|clock| clock.booting) {
-        page.store.set_story(Some(Arc::new(StoryView {
+    if cx.store.clock.with_untracked(|clock| clock.booting) {
+        cx.store.set_story(Some(Arc::new(StoryView {
             subject: Subject::Command(0),
             steps: Vec::new(),
         })));
     }
-    page.story.is_awaited.set(true);
-    page.send(Intent::Story(StoryAction::PlayFirst));
+    cx.story.is_awaited.set(true);
+    cx.send(Intent::Story(StoryAction::PlayFirst));
 }
 
 /// Opens the story of a command or an incident at its first step. Closing it returns to the present.
-pub fn open(page: Page, subject: Subject) {
-    set_if_changed(page.story.is_awaited, false);
-    page.send(Intent::Story(StoryAction::Open(subject)));
+pub fn open(cx: StoryContext, subject: Subject) {
+    set_if_changed(cx.story.is_awaited, false);
+    cx.send(Intent::Story(StoryAction::Open(subject)));
 }
 
 /// Opens a story and plays it. Details list its steps, unless they mark lines of the editor.
-pub fn step_through(page: Page, subject: Subject) {
-    open(page, subject);
-    page.after_story(Box::new(move || {
+pub fn step_through(cx: StoryContext, subject: Subject) {
+    open(cx, subject);
+    cx.after_story(Box::new(move || {
         let has_line = |step: &Step| step.story().is_some_and(|it| it.line.is_some());
-        let marks_lines = untrack(|| with_steps(page.store, |steps| steps.iter().any(has_line)));
-        if !marks_lines && !page.mode.is_embed() && !page.layout.is_phone.get_untracked() {
-            show_all_steps(page);
+        let marks_lines = untrack(|| with_steps(cx.store, |steps| steps.iter().any(has_line)));
+        if !marks_lines && !cx.mode.is_embed() && !cx.layout.is_phone.get_untracked() {
+            show_all_steps(cx);
         }
         dom::focus_soon("time-next");
         if !dom::prefers_reduced_motion() {
-            page.send(Intent::Play);
+            cx.send(Intent::Play);
         }
     }));
 }
 
 /// Ends the story, if one is open.
-pub fn end(page: Page) {
-    if page.mode.is_replaying() {
-        page.store.set_story(None);
-        page.send(Intent::Story(StoryAction::End));
+pub fn end(cx: StoryContext) {
+    if cx.mode.is_replaying() {
+        cx.store.set_story(None);
+        cx.send(Intent::Story(StoryAction::End));
     }
 }
 
 /// Ends the story because the user has turned to something else.
-pub fn interrupt(page: Page) {
-    set_if_changed(page.story.is_awaited, false);
-    set_if_changed(page.story.leads_to_details, false);
-    end(page);
+pub fn interrupt(cx: StoryContext) {
+    set_if_changed(cx.story.is_awaited, false);
+    set_if_changed(cx.story.leads_to_details, false);
+    end(cx);
 }
 
 /// Ends a story that has failed, and explains the failure in Details.
-pub fn explain(page: Page, object: &ObjectId) {
-    interrupt(page);
-    let exists = page.store.picture.with_value(|picture| {
+pub fn explain(cx: StoryContext, object: &ObjectId) {
+    interrupt(cx);
+    let exists = cx.store.picture.with_value(|picture| {
         picture.objects.contains_key(object)
             || picture.pods.values().any(|it| it.object() == *object)
     });
-    page.send(Intent::Select(exists.then(|| object.clone().into())));
-    page.show_details();
+    cx.send(Intent::Select(exists.then(|| object.clone().into())));
+    cx.show_details();
 }
 
 /// Lists all steps in Details.
-pub fn show_all_steps(page: Page) {
-    if page.mode.is_replaying() {
-        page.send(Intent::Select(None));
+pub fn show_all_steps(cx: StoryContext) {
+    if cx.mode.is_replaying() {
+        cx.send(Intent::Select(None));
     }
-    page.show_details();
+    cx.show_details();
 }
 
 /// Tells the engine whether the user wants motion, and brings the map into view when a story opens.
-pub fn follow(page: Page) {
-    let send_motion = move || page.send(Intent::Motion(!dom::prefers_reduced_motion()));
+pub fn follow(cx: StoryContext) {
+    let send_motion = move || cx.send(Intent::Motion(!dom::prefers_reduced_motion()));
     send_motion();
     dom::on_media_change(dom::REDUCED_MOTION, send_motion);
-    let subject = distinct(move || subject(page.store));
+    let subject = distinct(move || subject(cx.store));
     Effect::new(move || {
         if subject.with(Option::is_some) {
-            untrack(|| show_picture(page));
+            untrack(|| show_picture(cx));
         }
     });
 }
 
-fn show_picture(page: Page) {
-    if page.story.is_awaited.get() {
-        page.story.leads_to_details.set(true);
+fn show_picture(cx: StoryContext) {
+    if cx.story.is_awaited.get() {
+        cx.story.leads_to_details.set(true);
     }
-    if !page.mode.is_embed() && page.centre.get() != Centre::Raft {
-        page.show_view(Centre::Map);
+    if !cx.mode.is_embed() && cx.centre.get() != Centre::Raft {
+        cx.show_view(Centre::Map);
     }
     // Details that list the steps stay, to follow them. An Apply's story marks lines of the editor.
-    if page.story.is_awaited.get() || page.layout.is_phone.get() || page.mode.is_embed() {
-        page.layout.close_details();
+    if cx.story.is_awaited.get() || cx.layout.is_phone.get() || cx.mode.is_embed() {
+        cx.layout.close_details();
     }
-    page.layout.panel.set(LayoutPanel::Centre);
+    cx.layout.panel.set(LayoutPanel::Centre);
 }
 
 /// Opens Details after the story of an Apply, once it has something to show.
-pub fn open_details_afterwards(page: Page) {
+pub fn open_details_afterwards(cx: StoryContext) {
     let exists = application().exists;
-    let is_due = page.story.leads_to_details;
+    let is_due = cx.story.leads_to_details;
     Effect::new(move || {
-        if !is_due.get() || page.mode.has_story() || !exists.get() {
+        if !is_due.get() || cx.mode.has_story() || !exists.get() {
             return;
         }
         is_due.set(false);
-        if untrack(|| page.store.playing.get() && !has_edits(page)) {
-            page.show_details();
+        if untrack(|| cx.store.playing.get() && !has_edits(cx)) {
+            cx.show_details();
         }
     });
 }

@@ -2,9 +2,10 @@
 
 use leptos::prelude::*;
 
+use super::StressContext;
 use super::{edits, input, run_again, runner, translations, with_report, word};
+use crate::context::context;
 use crate::dom;
-use crate::page::{Page, page};
 use crate::panel::prose;
 use crate::text::t;
 use crate::widgets::Button;
@@ -22,38 +23,38 @@ pub(super) struct Accepting {
 }
 
 /// Opens the form that asks for the reason.
-pub(super) fn begin(page: Page, finding: String) {
-    page.stress.accepting.set(Some(Accepting { finding, has_failed: false }));
+pub(super) fn begin(cx: StressContext, finding: String) {
+    cx.stress.accepting.set(Some(Accepting { finding, has_failed: false }));
     dom::focus_soon("stress-reason");
 }
 
 /// Takes the annotated files. Once every finding has been dealt with, the test runs again.
-pub(super) fn receive(page: Page, files: Vec<Source>) {
-    let accepting = page.stress.accepting;
+pub(super) fn receive(cx: StressContext, files: Vec<Source>) {
+    let accepting = cx.stress.accepting;
     let Some(Accepting { finding, .. }) = accepting.get_untracked() else { return };
-    let Some(findings) = translations(page, &finding).filter(|_| !files.is_empty()) else {
+    let Some(findings) = translations(cx, &finding).filter(|_| !files.is_empty()) else {
         return accepting.set(Some(Accepting { finding, has_failed: true }));
     };
     let summary = |lang: Lang| vec![labels::accepts(&findings[lang].title).text(lang)];
     accepting.set(None);
-    edits::make(page, Some(finding), in_each(summary), files);
-    let is_open = |it: &Finding| !it.is_accepted && !edits::has_edit(page, it);
-    match untrack(|| with_report(page, |it| it.findings.iter().position(is_open))) {
+    edits::make(cx, Some(finding), in_each(summary), files);
+    let is_open = |it: &Finding| !it.is_accepted && !edits::has_edit(cx, it);
+    match untrack(|| with_report(cx, |it| it.findings.iter().position(is_open))) {
         Some(_) => dom::focus_soon("stress-details"),
-        None => run_again(page),
+        None => run_again(cx),
     }
 }
 
 #[component]
 pub(super) fn AcceptForm() -> impl IntoView {
-    let page = page();
-    let accepting = page.stress.accepting;
+    let cx: StressContext = context();
+    let accepting = cx.stress.accepting;
     let reason = StoredValue::new(String::new());
     let submit = move |event: leptos::ev::SubmitEvent| {
         event.prevent_default();
         if let Some(Accepting { finding, .. }) = accepting.get_untracked() {
-            let files = untrack(|| input::present(page)).files;
-            runner::post(page, Request::Accept { files, finding, reason: reason.get_value() });
+            let files = untrack(|| input::present(cx)).files;
+            runner::post(cx, Request::Accept { files, finding, reason: reason.get_value() });
         }
     };
     let cancel = move |_| {
@@ -63,7 +64,7 @@ pub(super) fn AcceptForm() -> impl IntoView {
     let note = move || {
         let has_failed = accepting.get().is_some_and(|it| it.has_failed);
         let text = if has_failed { labels::CANNOT_ACCEPT } else { labels::ACCEPT_HINT };
-        prose(text[page.lang.get()])
+        prose(text[cx.lang.get()])
     };
     view! {
         <form class="finding__foot" on:submit=submit>

@@ -4,13 +4,14 @@ use std::cmp::Reverse;
 
 use leptos::prelude::*;
 
+use super::StressContext;
 use super::details::reveal;
 use super::input::is_unchanged;
 use super::watch::open_run;
 use super::{accept, edits, run_again, steps, word};
+use crate::context::context;
 use crate::derived::memo;
 use crate::dom;
-use crate::page::{Page, page};
 use crate::text::t;
 use crate::widgets::{Button, ButtonKind};
 use orrery_i18n::stress::actions as labels;
@@ -23,23 +24,23 @@ fn worst_of(row: &Row) -> Option<RunId> {
 }
 
 /// Puts a finding's proposal, or its first step, into the editor.
-fn take_advice(page: Page, finding: Finding) {
+fn take_advice(cx: StressContext, finding: Finding) {
     let Some(proposal) = finding.proposal else { return };
     if !proposal.steps.is_empty() {
-        return steps::begin(page, &finding.name);
+        return steps::begin(cx, &finding.name);
     }
-    edits::apply(page, finding.name);
-    request_animation_frame(move || reveal(page, &proposal.file, proposal.line));
+    edits::apply(cx, finding.name);
+    request_animation_frame(move || reveal(cx, &proposal.file, proposal.line));
     dom::focus_soon("stress-again");
 }
 
 #[component]
 pub(super) fn Actions(finding: Memo<Option<Finding>>, row: Memo<Option<Row>>) -> impl IntoView {
-    let page = page();
-    let is_stale = memo(move || !is_unchanged(page));
-    let has_edit = memo(move || finding.get().is_some_and(|it| edits::has_edit(page, &it)));
+    let cx: StressContext = context();
+    let is_stale = memo(move || !is_unchanged(cx));
+    let has_edit = memo(move || finding.get().is_some_and(|it| edits::has_edit(cx, &it)));
     let can_undo = memo(move || {
-        let last = edits::current(page).pop().and_then(|it| it.finding);
+        let last = edits::current(cx).pop().and_then(|it| it.finding);
         finding.get().is_some_and(|it| Some(it.name) == last)
     });
     let is_open = memo(move || finding.get().is_some_and(|it| !it.is_accepted) && !has_edit.get());
@@ -48,25 +49,25 @@ pub(super) fn Actions(finding: Memo<Option<Finding>>, row: Memo<Option<Row>>) ->
         finding.get().filter(|it| it.runs > 0).map(|it| it.worst).or_else(|| worst_of(&row.get()?))
     });
     let status = move || match has_edit.get() {
-        true => stress_texts::APPLIED[page.lang.get()],
+        true => stress_texts::APPLIED[cx.lang.get()],
         false if is_stale.get() && step_count.get().is_some() => {
-            stress_texts::CANNOT_APPLY[page.lang.get()]
+            stress_texts::CANNOT_APPLY[cx.lang.get()]
         }
         false => "",
     };
     let advice = move || match step_count.get() {
-        Some(2..) => labels::START_STEPS[page.lang.get()],
-        _ => stress_texts::APPLY[page.lang.get()],
+        Some(2..) => labels::START_STEPS[cx.lang.get()],
+        _ => stress_texts::APPLY[cx.lang.get()],
     };
-    let watch = move |_| worst.get_untracked().into_iter().for_each(|it| open_run(page, it));
-    let take = move |_| finding.get_untracked().into_iter().for_each(|it| take_advice(page, it));
+    let watch = move |_| worst.get_untracked().into_iter().for_each(|it| open_run(cx, it));
+    let take = move |_| finding.get_untracked().into_iter().for_each(|it| take_advice(cx, it));
     let accept =
-        move |_| finding.get_untracked().into_iter().for_each(|it| accept::begin(page, it.name));
+        move |_| finding.get_untracked().into_iter().for_each(|it| accept::begin(cx, it.name));
     let undo = move |_| {
-        edits::undo(page);
+        edits::undo(cx);
         dom::focus("stress-details");
     };
-    let again = move |_| run_again(page);
+    let again = move |_| run_again(cx);
     view! {
         <div class="finding__foot">
             <p role="status">{status}</p>

@@ -4,10 +4,11 @@ use std::time::Duration;
 
 use leptos::prelude::*;
 
+use super::StressContext;
 use super::dialog::FORM;
 use super::{run_again, word};
+use crate::context::context;
 use crate::dom;
-use crate::page::page;
 use crate::text::t;
 use orrery_i18n::stress::actions as labels;
 use orrery_i18n::{Texts, stress as texts, traffic};
@@ -20,11 +21,11 @@ const MILLISECONDS: Unit = (1e3, &["ms"; 2]);
 
 #[component]
 pub(super) fn Assumptions() -> impl IntoView {
-    let page = page();
-    let options = page.stress.options;
+    let cx: StressContext = context();
+    let options = cx.stress.options;
     let submit = move |event: leptos::ev::SubmitEvent| {
         event.prevent_default();
-        run_again(page);
+        run_again(cx);
     };
     let count = move |label: Texts, value: u32, set: fn(&mut Options, u32)| {
         let change = move |number: f64| options.update(|it| set(it, number as u32));
@@ -41,7 +42,7 @@ pub(super) fn Assumptions() -> impl IntoView {
         "any",
         Callback::new(set_cpu),
     );
-    let pruning = untrack(|| page.stress.tests_change())
+    let pruning = untrack(|| cx.stress.tests_change())
         .then(|| field(labels::REMOVED_OBJECTS, checkbox(&labels::PRUNE, |it| &mut it.prunes)));
     view! {
         <details class="stress__card assumptions">
@@ -86,7 +87,7 @@ fn number(
     step: &'static str,
     set: Callback<f64>,
 ) -> AnyView {
-    let lang = page().lang;
+    let lang = context::<StressContext>().lang;
     let label = word(label);
     let name =
         move || end.map_or(label().to_owned(), |end| format!("{}, {}", label(), end[lang.get()]));
@@ -108,7 +109,7 @@ fn number(
 }
 
 fn range(label: Texts, unit: Unit, of: fn(&mut Options) -> &mut Range) -> AnyView {
-    let options = page().stress.options;
+    let options = context::<StressContext>().stress.options;
     let end = move |name: &'static Texts, end: fn(&mut Range) -> &mut Duration| {
         let value = amount(*end(of(&mut options.get_untracked())), unit);
         let set = move |number: f64| options.update(|it| *end(of(it)) = duration(number, unit));
@@ -120,7 +121,7 @@ fn range(label: Texts, unit: Unit, of: fn(&mut Options) -> &mut Range) -> AnyVie
 }
 
 fn checkbox(label: &'static Texts, of: fn(&mut Options) -> &mut bool) -> AnyView {
-    let options = page().stress.options;
+    let options = context::<StressContext>().stress.options;
     let toggle = move |event| options.update(|it| *of(it) = event_target_checked(&event));
     let is_on = *of(&mut options.get_untracked());
     view! {
@@ -133,7 +134,7 @@ fn checkbox(label: &'static Texts, of: fn(&mut Options) -> &mut bool) -> AnyView
 }
 
 fn behavior(behavior: Sigterm) -> AnyView {
-    let options = page().stress.options;
+    let options = context::<StressContext>().stress.options;
     let toggle = move |_| {
         options.update(|it| {
             let is_on = |other: &Sigterm| it.sigterm.contains(other) != (*other == behavior);

@@ -2,6 +2,7 @@
 
 use leptos::prelude::*;
 
+use super::StressContext;
 use super::accept::AcceptForm;
 use super::actions::Actions;
 use super::findings::{finding_id, severity};
@@ -9,9 +10,9 @@ use super::rows::row_id;
 use super::selection::Selection;
 use super::strip::{Strip, marks};
 use super::{by_state, steps, with_report, word};
+use crate::context::context;
 use crate::derived::memo;
 use crate::dom;
-use crate::page::{Page, page};
 use crate::panel::prose;
 use crate::text::label;
 use crate::widgets::{IconButton, diff};
@@ -22,29 +23,29 @@ use orrery_view::editor::Caret;
 
 #[component]
 pub(super) fn Details(selection: Selection) -> impl IntoView {
-    let page = page();
+    let cx: StressContext = context();
     let chosen_row = selection.row;
-    let position = memo(move || with_report(page, |it| selection.position(it)));
+    let position = memo(move || with_report(cx, |it| selection.position(it)));
     let index = memo(move || position.get()?.finding);
-    let row = memo(move || with_report(page, |it| it.rows.get(position.get()?.row?).cloned()));
-    let finding = memo(move || with_report(page, |it| it.findings.get(index.get()?).cloned()));
+    let row = memo(move || with_report(cx, |it| it.rows.get(position.get()?.row?).cloned()));
+    let finding = memo(move || with_report(cx, |it| it.findings.get(index.get()?).cloned()));
     let title = move || finding.get().map(|it| it.title).or_else(|| Some(row.get()?.verdict));
     let subject = move || {
         let text = match finding.get() {
-            Some(it) => subtitle(page, it.worst.workload, &it.disruptions),
-            None => row.get().and_then(|it| subtitle(page, it.workload, &[it.disruption])),
+            Some(it) => subtitle(cx, it.worst.workload, &it.disruptions),
+            None => row.get().and_then(|it| subtitle(cx, it.workload, &[it.disruption])),
         };
         text.map(|it| prose(&it))
     };
     let back = move |_| {
         let opener = chosen_row.map(row_id).or(index.get_untracked().map(finding_id));
-        page.stress.selected.set(None);
+        cx.stress.selected.set(None);
         request_animation_frame(move || dom::focus(&opener.unwrap_or_default()));
     };
     let place = memo(move || finding.get().map(|it| (it.file, it.line)));
-    Effect::new(move || place.get().into_iter().for_each(|(file, line)| reveal(page, &file, line)));
+    Effect::new(move || place.get().into_iter().for_each(|(file, line)| reveal(cx, &file, line)));
     let is_accepting = memo(move || {
-        page.stress
+        cx.stress
             .accepting
             .get()
             .zip(finding.get())
@@ -75,21 +76,21 @@ pub(super) fn Details(selection: Selection) -> impl IntoView {
 }
 
 /// Names a workload and the disruptions in which it fails. A finding at rest may have none.
-fn subtitle(page: Page, workload: usize, disruptions: &[Disruption]) -> Option<String> {
-    let lang = page.lang.get();
+fn subtitle(cx: StressContext, workload: usize, disruptions: &[Disruption]) -> Option<String> {
+    let lang = cx.lang.get();
     let mut names: Vec<&str> =
         disruptions.iter().map(|it| texts::disruption(*it)[0][lang]).collect();
     if names.is_empty() {
         names.push(texts::BEFORE_DISRUPTIONS[lang]);
     }
-    let workload = with_report(page, |it| it.workloads.get(workload).cloned())?;
+    let workload = with_report(cx, |it| it.workloads.get(workload).cloned())?;
     Some(format!("`{workload}` · {}", names.join(", ")))
 }
 
 /// Scrolls the editor to a line, if it shows that file.
-pub(super) fn reveal(page: Page, file: &str, line: u32) {
-    if page.editor.active_file().is_some_and(|(name, _)| name == file) {
-        page.editor.reveal.set(Some(Caret { line, col: 1 }));
+pub(super) fn reveal(cx: StressContext, file: &str, line: u32) {
+    if cx.editor.active_file().is_some_and(|(name, _)| name == file) {
+        cx.editor.reveal.set(Some(Caret { line, col: 1 }));
     }
 }
 
@@ -98,11 +99,11 @@ fn fact(name: Texts, text: &str) -> Option<AnyView> {
 }
 
 fn explanation(finding: Finding, row: Option<Row>) -> AnyView {
-    let page = page();
+    let cx: StressContext = context();
     let Finding { file, line, explanation, evidence, drawn, proposal, advice, .. } = finding;
     let is_accepted = finding.is_accepted;
     let reason = by_state(&texts::page::NO_PROPOSAL_YET, &texts::page::NO_PROPOSAL);
-    let pending = move || (!is_accepted && !page.stress.progress.get().is_finished).then(reason);
+    let pending = move || (!is_accepted && !cx.stress.progress.get().is_finished).then(reason);
     let assumed = row.as_ref().and_then(|_| fact(texts::ASSUMED, &drawn));
     let rest = match proposal {
         Some(proposal) => change(&proposal, row),
@@ -154,14 +155,14 @@ fn change(proposal: &Proposal, before: Option<Row>) -> AnyView {
 }
 
 fn comparison(proposal: &Proposal, before: Row) -> Option<AnyView> {
-    let page = page();
+    let cx: StressContext = context();
     let disruption = before.disruption;
     let after =
         proposal.rows.iter().find(|it| it.disruption == disruption && !it.runs.is_empty())?;
     let [old, new] =
-        labels::in_one_unit([&before.runs, &after.runs]).map(|it| it.text(page.lang.get()));
+        labels::in_one_unit([&before.runs, &after.runs]).map(|it| it.text(cx.lang.get()));
     let both = view! {
-        <h4>{move || texts::page::same_seeds(disruption, page.lang.get())}</h4>
+        <h4>{move || texts::page::same_seeds(disruption, cx.lang.get())}</h4>
         <p class="finding__before"><span class="stress__note">{word(labels::WITHOUT_PROPOSAL)}</span> " " {old}</p>
         <Strip id="stress-before".to_owned() row=before/>
         <p class="finding__after"><span class="stress__note">{word(labels::WITH_PROPOSAL)}</span> " " {new}</p>

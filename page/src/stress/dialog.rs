@@ -2,6 +2,7 @@
 
 use leptos::prelude::*;
 
+use super::StressContext;
 use super::assumptions::Assumptions;
 use super::details::Details;
 use super::edits::Edits;
@@ -11,9 +12,9 @@ use super::rows::Rows;
 use super::selection::{Position, Selection};
 use super::verdict::{Verdict, subject, title};
 use super::{by_state, runner, with_report, word};
+use crate::context::context;
 use crate::derived::memo;
 use crate::dom;
-use crate::page::{Page, page};
 use crate::panel::prose;
 use crate::text::t;
 use crate::widgets::{Button, Modal};
@@ -27,44 +28,43 @@ pub(super) const FORM: &str = "stress-assumptions";
 const WIDTH_MIN: f64 = 980.0;
 
 /// Returns whether the form differs from the options of a report. The engine adds disruptions.
-fn has_other_options(page: Page, report: &Report) -> bool {
-    let mut options = page.stress.options.get();
+fn has_other_options(cx: StressContext, report: &Report) -> bool {
+    let mut options = cx.stress.options.get();
     options.disruptions.clone_from(&report.options.disruptions);
     options != report.options
 }
 
 #[component]
 pub fn StressDialog() -> impl IntoView {
-    let page = page();
-    let stress = page.stress;
-    runner::start(page);
+    let cx: StressContext = context();
+    let stress = cx.stress;
+    runner::start(cx);
     // The editor stays in view where there is room, so that a proposal can be seen to arrive in it.
     let style = move || {
-        let layout = page.layout;
-        let left = page.layout.left_width.get();
-        let has_editor = !page.mode.is_embed() && !layout.wants_details.get();
+        let layout = cx.layout;
+        let left = cx.layout.left_width.get();
+        let has_editor = !cx.mode.is_embed() && !layout.wants_details.get();
         format!(
             "--editor-w:{}px",
             if has_editor && layout.width.get() - left >= WIDTH_MIN { left } else { 0.0 }
         )
     };
     let chosen = memo(move || {
-        with_report(page, |report| stress.selected.get().filter(|it| it.position(report).is_some()))
+        with_report(cx, |report| stress.selected.get().filter(|it| it.position(report).is_some()))
     });
     let first = Position { row: None, finding: Some(0) };
     let selection = memo(move || {
-        with_report(page, |report| {
+        with_report(cx, |report| {
             chosen.get().or_else(|| report.findings.first().map(|_| Selection::new(report, first)))
         })
     });
-    let shown = memo(move || with_report(page, |report| selection.get()?.position(report)));
-    let has_rows = move || with_report(page, |it| Some(it.rows.is_empty())) == Some(false);
+    let shown = memo(move || with_report(cx, |report| selection.get()?.position(report)));
+    let has_rows = move || with_report(cx, |it| Some(it.rows.is_empty())) == Some(false);
     let is_stale = memo(move || {
-        with_report(page, |it| Some(has_other_options(page, it) || !is_unchanged(page)))
-            == Some(true)
+        with_report(cx, |it| Some(has_other_options(cx, it) || !is_unchanged(cx))) == Some(true)
     });
     view! {
-        <Modal title=Signal::derive(move || title(page)) attr:style=style>
+        <Modal title=Signal::derive(move || title(cx)) attr:style=style>
             <div
                 class="stress"
                 data-stale=move || is_stale.get().then_some("")
@@ -94,12 +94,12 @@ pub fn StressDialog() -> impl IntoView {
 /// The set-up of the test, and the buttons that copy, stop and repeat it.
 #[component]
 fn Toolbar(is_stale: Memo<bool>) -> impl IntoView {
-    let page = page();
-    let stress = page.stress;
+    let cx: StressContext = context();
+    let stress = cx.stress;
     let copied = RwSignal::new(None::<bool>);
     let copy = move |_| {
         let text =
-            stress.results.get_untracked().map(|it| it.texts[page.lang.get_untracked()].clone());
+            stress.results.get_untracked().map(|it| it.texts[cx.lang.get_untracked()].clone());
         dom::copy(&text.unwrap_or_default(), move |is_done| _ = copied.try_set(Some(is_done)));
     };
     // One element is both buttons, so that it keeps the focus when the test ends.
@@ -111,7 +111,7 @@ fn Toolbar(is_stale: Memo<bool>) -> impl IntoView {
         }
     };
     let error = move || {
-        let message = stress.error.get()?[page.lang.get()].clone();
+        let message = stress.error.get()?[cx.lang.get()].clone();
         Some(view! { <p class="stress__error" role="alert">{prose(&message)}</p> })
     };
     let cannot_copy = move || stress.is_running.get() || stress.results.with(Option::is_none);
@@ -134,8 +134,8 @@ fn Toolbar(is_stale: Memo<bool>) -> impl IntoView {
         </div>
         {error}
         <p class="stress__note stress__setup">
-            {move || prose(&subject(page))}
-            {move || with_report(page, |it| it.rows.first().map(|_| format!(" {}", it.setup)))}
+            {move || prose(&subject(cx))}
+            {move || with_report(cx, |it| it.rows.first().map(|_| format!(" {}", it.setup)))}
         </p>
     }
 }
@@ -143,12 +143,12 @@ fn Toolbar(is_stale: Memo<bool>) -> impl IntoView {
 /// The progress of the test, or how it has ended. `copied` is the result of a copy.
 #[component]
 fn Status(is_stale: Memo<bool>, copied: RwSignal<Option<bool>>) -> impl IntoView {
-    let page = page();
-    let stress = page.stress;
+    let cx: StressContext = context();
+    let stress = cx.stress;
     let status = move || {
-        let lang = page.lang.get();
+        let lang = cx.lang.get();
         let progress = stress.progress.get();
-        let uncovered = with_report(page, |it| Some(it.not_covered.len())).unwrap_or(0);
+        let uncovered = with_report(cx, |it| Some(it.not_covered.len())).unwrap_or(0);
         match copied.get() {
             _ if stress.is_running.get() && progress.has_rows => {
                 texts::page::PROPOSING[lang].to_owned()
@@ -172,7 +172,7 @@ fn Status(is_stale: Memo<bool>, copied: RwSignal<Option<bool>>) -> impl IntoView
                     value=move || stress.progress.get().done
                 ></progress>
                 <span>
-                    {move || texts::page::progress(stress.progress.get()).text(page.lang.get())}
+                    {move || texts::page::progress(stress.progress.get()).text(cx.lang.get())}
                 </span>
             </Show>
         </div>
@@ -180,9 +180,9 @@ fn Status(is_stale: Memo<bool>, copied: RwSignal<Option<bool>>) -> impl IntoView
 }
 
 fn notes(class: &'static str, heading: Texts, list: fn(&Report) -> &Vec<String>) -> impl IntoView {
-    let page = page();
+    let cx: StressContext = context();
     let notes =
-        memo(move || with_report(page, |it| Some(list(it).clone())).filter(|it| !it.is_empty()));
+        memo(move || with_report(cx, |it| Some(list(it).clone())).filter(|it| !it.is_empty()));
     let heading = word(heading);
     move || {
         let items = notes.get()?.iter().map(|note| view! { <li>{prose(note)}</li> }).collect_view();

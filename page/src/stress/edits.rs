@@ -4,11 +4,12 @@
 
 use leptos::prelude::*;
 
+use super::StressContext;
 use super::input::as_edited;
 use super::{run_again, translations, word};
+use crate::context::context;
 use crate::derived::memo;
 use crate::dom;
-use crate::page::{Page, page};
 use crate::panel::prose;
 use crate::text::t;
 use crate::widgets::Button;
@@ -27,18 +28,18 @@ pub(super) struct Edit {
 }
 
 /// Puts texts into the editor, and shows the first of them.
-pub(super) fn write(page: Page, files: &[Source]) {
+pub(super) fn write(cx: StressContext, files: &[Source]) {
     for file in files.iter().rev() {
-        page.editor.files.put(file.name.as_str().into(), file.text.clone());
+        cx.editor.files.put(file.name.as_str().into(), file.text.clone());
     }
-    page.workspace.note_edit();
+    cx.workspace.note_edit();
 }
 
 /// Returns the edits that led to the present text of the tested files, the oldest first.
-pub(super) fn current(page: Page) -> Vec<Edit> {
-    let mut files = page.stress.input.with(|it| as_edited(page, &it.files));
+pub(super) fn current(cx: StressContext) -> Vec<Edit> {
+    let mut files = cx.stress.input.with(|it| as_edited(cx, &it.files));
     let mut edits = Vec::new();
-    for edit in page.stress.edits.get().into_iter().rev() {
+    for edit in cx.stress.edits.get().into_iter().rev() {
         if !edit.after.iter().all(|it| files.contains(it)) {
             break;
         }
@@ -50,28 +51,28 @@ pub(super) fn current(page: Page) -> Vec<Edit> {
 }
 
 /// Returns whether the files have been edited for a finding since its test.
-pub(super) fn has_edit(page: Page, finding: &Finding) -> bool {
-    current(page).iter().any(|it| it.finding.as_ref() == Some(&finding.name))
+pub(super) fn has_edit(cx: StressContext, finding: &Finding) -> bool {
+    current(cx).iter().any(|it| it.finding.as_ref() == Some(&finding.name))
 }
 
 /// Makes an edit that can be undone.
 pub(super) fn make(
-    page: Page,
+    cx: StressContext,
     finding: Option<String>,
     summaries: Bilingual<Vec<String>>,
     after: Vec<Source>,
 ) {
-    let mut edits = untrack(|| current(page));
-    let mut before = untrack(|| page.stress.input.with(|it| as_edited(page, &it.files)));
+    let mut edits = untrack(|| current(cx));
+    let mut before = untrack(|| cx.stress.input.with(|it| as_edited(cx, &it.files)));
     before.retain(|old| after.iter().any(|it| it.name == old.name));
-    write(page, &after);
+    write(cx, &after);
     edits.push(Edit { finding, summaries, before, after });
-    page.stress.edits.set(edits);
+    cx.stress.edits.set(edits);
 }
 
-pub(super) fn undo(page: Page) {
-    if let Some(edit) = page.stress.edits.try_update(Vec::pop).flatten() {
-        write(page, &edit.before);
+pub(super) fn undo(cx: StressContext) {
+    if let Some(edit) = cx.stress.edits.try_update(Vec::pop).flatten() {
+        write(cx, &edit.before);
     }
 }
 
@@ -82,18 +83,18 @@ fn summary(report: &Report, finding: &Finding) -> Option<String> {
 }
 
 /// Applies the proposal of the finding with a name.
-pub(super) fn apply(page: Page, name: String) {
-    let Some(results) = page.stress.results.get_untracked() else { return };
-    let Some(findings) = translations(page, &name) else { return };
+pub(super) fn apply(cx: StressContext, name: String) {
+    let Some(results) = cx.stress.results.get_untracked() else { return };
+    let Some(findings) = translations(cx, &name) else { return };
     let Some(proposal) = &findings[0].proposal else { return };
     let summaries =
         findings.each_ref().map(|it| summary(&results.reports[0], it).into_iter().collect());
-    make(page, Some(name), summaries, vec![Source::new(&proposal.file, &proposal.edited)]);
+    make(cx, Some(name), summaries, vec![Source::new(&proposal.file, &proposal.edited)]);
 }
 
 /// Applies the proposals that fit together, and tests the result.
-pub(super) fn apply_all(page: Page) {
-    let Some(results) = page.stress.results.get_untracked() else { return };
+pub(super) fn apply_all(cx: StressContext) {
+    let Some(results) = cx.stress.results.get_untracked() else { return };
     let Some(combined) = &results.reports[0].combined else { return };
     let summaries = |lang: Lang| {
         if combined.left > 0 {
@@ -103,21 +104,21 @@ pub(super) fn apply_all(page: Page) {
         let report = &results.reports[lang];
         report.findings.iter().filter_map(|it| summary(report, it)).collect()
     };
-    make(page, None, in_each(summaries), combined.files.clone());
-    run_again(page);
+    make(cx, None, in_each(summaries), combined.files.clone());
+    run_again(cx);
 }
 
 /// The list of the edits.
 #[component]
 pub(super) fn Edits() -> impl IntoView {
-    let page = page();
+    let cx: StressContext = context();
     let lines = memo(move || {
-        let lang = page.lang.get();
-        current(page).iter().flat_map(|it| it.summaries[lang].clone()).collect::<Vec<_>>()
+        let lang = cx.lang.get();
+        current(cx).iter().flat_map(|it| it.summaries[lang].clone()).collect::<Vec<_>>()
     });
     let items = move || lines.get().iter().map(|it| view! { <li>{prose(it)}</li> }).collect_view();
     let take_back = move |_| {
-        undo(page);
+        undo(cx);
         dom::focus("stress-run");
     };
     view! {

@@ -2,10 +2,11 @@
 
 use leptos::prelude::*;
 
+use super::StressContext;
 use super::selection::{Position, select};
 use super::{edits, with_report, word};
+use crate::context::context;
 use crate::derived::memo;
-use crate::page::{Page, page};
 use orrery_i18n::Texts;
 use orrery_i18n::stress as texts;
 use orrery_i18n::stress::actions as labels;
@@ -35,9 +36,9 @@ fn group(finding: &Finding) -> Texts {
 }
 
 /// Says to which group a finding belongs, where it shows, and how often.
-fn extent(page: Page, finding: &Finding) -> String {
-    let lang = page.lang.get();
-    if edits::has_edit(page, finding) {
+fn extent(cx: StressContext, finding: &Finding) -> String {
+    let lang = cx.lang.get();
+    if edits::has_edit(cx, finding) {
         return labels::EDITED_FOR[lang].to_owned();
     }
     let names: Vec<&str> =
@@ -52,8 +53,8 @@ fn extent(page: Page, finding: &Finding) -> String {
 
 #[component]
 pub(super) fn Findings(shown: Memo<Option<Position>>) -> impl IntoView {
-    let page = page();
-    let count = memo(move || with_report(page, |it| Some(it.findings.len())).unwrap_or(0));
+    let cx: StressContext = context();
+    let count = memo(move || with_report(cx, |it| Some(it.findings.len())).unwrap_or(0));
     let indexes = move || 0..count.get();
     let is_empty = move || count.get() == 0;
     let entry = move |index: usize| view! { <FindingEntry index=index shown=shown/> };
@@ -69,22 +70,22 @@ pub(super) fn Findings(shown: Memo<Option<Position>>) -> impl IntoView {
 /// An entry. Its button stays when further results arrive, and so keeps the focus.
 #[component]
 fn FindingEntry(index: usize, shown: Memo<Option<Position>>) -> impl IntoView {
-    let page = page();
-    let finding = memo(move || with_report(page, |it| it.findings.get(index).cloned()));
+    let cx: StressContext = context();
+    let finding = memo(move || with_report(cx, |it| it.findings.get(index).cloned()));
     let title = move || finding.get().map(|it| it.title);
     let workload = move || {
-        with_report(page, |it| it.workloads.get(it.findings.get(index)?.worst.workload).cloned())
+        with_report(cx, |it| it.workloads.get(it.findings.get(index)?.worst.workload).cloned())
     };
     let current = move || shown.get().is_some_and(|it| it.finding == Some(index)).then_some("true");
     let position = Position { row: None, finding: Some(index) };
     view! {
         <li>
-            <button type="button" id=finding_id(index) aria-current=current on:click=move |_| select(page, position)>
+            <button type="button" id=finding_id(index) aria-current=current on:click=move |_| select(cx, position)>
                 <span class="stress__badge">{index + 1}</span>
                 {move || finding.get().as_ref().map(severity)}
                 <span>
                     <code>{workload}</code> " · " <b>{title}</b>
-                    <span class="stress__note">{move || finding.get().map(|it| extent(page, &it))}</span>
+                    <span class="stress__note">{move || finding.get().map(|it| extent(cx, &it))}</span>
                 </span>
             </button>
         </li>

@@ -2,10 +2,12 @@
 
 use leptos::prelude::*;
 
+use super::StressContext;
 use super::watch::own_applied;
 use super::{reset, word};
+use crate::context::context;
 use crate::derived::memo;
-use crate::page::{Dialog, Page, page};
+use crate::page::Dialog;
 use crate::text::t;
 use crate::widgets::Button;
 use orrery_i18n::stress::actions as labels;
@@ -15,8 +17,8 @@ use orrery_report::Source;
 use orrery_view::library::script_of;
 
 /// Returns the files with the texts that the editor has. A closed file keeps its text.
-pub(super) fn as_edited(page: Page, files: &[Source]) -> Vec<Source> {
-    let edited = |file: &Source| match page.editor.files.named(&file.name) {
+pub(super) fn as_edited(cx: StressContext, files: &[Source]) -> Vec<Source> {
+    let edited = |file: &Source| match cx.editor.files.named(&file.name) {
         Some(open) => Source::new(&file.name, open.text.get()),
         None => file.clone(),
     };
@@ -24,8 +26,8 @@ pub(super) fn as_edited(page: Page, files: &[Source]) -> Vec<Source> {
 }
 
 /// Adds the other open files that may have an image profile.
-fn with_profiles(page: Page, files: Vec<Source>, old: Option<Vec<Source>>) -> Input {
-    let mut others = page.editor.files.all();
+fn with_profiles(cx: StressContext, files: Vec<Source>, old: Option<Vec<Source>>) -> Input {
+    let mut others = cx.editor.files.all();
     others.retain(|(name, text)| {
         files.iter().all(|it| it.name != name.as_str())
             && text.contains("ImageProfile")
@@ -36,36 +38,36 @@ fn with_profiles(page: Page, files: Vec<Source>, old: Option<Vec<Source>>) -> In
 }
 
 /// Returns the input of the last test, with the edits since then.
-pub(super) fn present(page: Page) -> Input {
-    let Input { files, old, .. } = page.stress.input.get();
-    with_profiles(page, as_edited(page, &files), old)
+pub(super) fn present(cx: StressContext) -> Input {
+    let Input { files, old, .. } = cx.stress.input.get();
+    with_profiles(cx, as_edited(cx, &files), old)
 }
 
 /// Returns whether the editor has the files as they were tested.
-pub(super) fn is_unchanged(page: Page) -> bool {
-    page.stress.input.with(|it| as_edited(page, &it.files) == it.files)
+pub(super) fn is_unchanged(cx: StressContext) -> bool {
+    cx.stress.input.with(|it| as_edited(cx, &it.files) == it.files)
 }
 
 /// Tests an input, or shows the report that it already has.
-fn open(page: Page, input: Input) {
-    if page.stress.input.with_untracked(|it| *it != input) {
-        reset(page, input);
+fn open(cx: StressContext, input: Input) {
+    if cx.stress.input.with_untracked(|it| *it != input) {
+        reset(cx, input);
     }
-    page.dialog.set(Some(Dialog::Stress));
+    cx.dialog.set(Some(Dialog::Stress));
 }
 
 /// Tests the file that the editor shows.
-pub fn test_active_file(page: Page) {
-    if let Some((name, text)) = page.editor.active_file() {
-        open(page, with_profiles(page, vec![Source::new(name, text)], None));
+pub fn test_active_file(cx: StressContext) {
+    if let Some((name, text)) = cx.editor.active_file() {
+        open(cx, with_profiles(cx, vec![Source::new(name, text)], None));
     }
 }
 
 /// The button that tests the active file in an embed, which has no menu.
 #[component]
 pub fn StressButton() -> impl IntoView {
-    let page = page();
-    let test = move |_| test_active_file(page);
+    let cx: StressContext = context();
+    let test = move |_| test_active_file(cx);
     view! {
         <Button id="stress-test" attr:data-tip=t(&stress_texts::HINT) on_click=test>
             {t(&stress_texts::STRESS_TEST)}
@@ -76,17 +78,17 @@ pub fn StressButton() -> impl IntoView {
 /// The offer to test the change, while the active file differs from what was applied.
 #[component]
 pub fn ChangeBar() -> impl IntoView {
-    let page = page();
-    let applied = memo(move || own_applied(page));
+    let cx: StressContext = context();
+    let applied = memo(move || own_applied(cx));
     let is_edited = memo(move || {
-        let Some(file) = page.editor.files.active() else { return false };
+        let Some(file) = cx.editor.files.active() else { return false };
         let differs = |old: &Source| file.text.with(|text| text.trim_end() != old.text.trim_end());
         applied.with(|all| all.iter().any(|it| it.name == file.name.as_str() && differs(it)))
     });
     let test = move |_| {
         let old = applied.get_untracked();
-        let files = untrack(|| as_edited(page, &old));
-        open(page, with_profiles(page, files, Some(old)));
+        let files = untrack(|| as_edited(cx, &old));
+        open(cx, with_profiles(cx, files, Some(old)));
     };
     view! {
         <Show when=move || is_edited.get()>

@@ -28,8 +28,8 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 
+use crate::context::{context, feature_context};
 use crate::dom;
-use crate::page::{Page, page};
 use crate::text::Message;
 use orrery_i18n::Texts;
 use orrery_protocol::stress::{Input, Results};
@@ -43,6 +43,14 @@ pub use input::{ChangeBar, StressButton, test_active_file};
 pub use runner::holds_cluster;
 pub use steps::StepGuide;
 pub use watch::{RunBar, is_watching};
+
+feature_context! {
+    StressContext {
+        stress: Stress,
+        editor: crate::editor::EditorState,
+        workspace: crate::workspace::WorkspaceState,
+    }
+}
 
 /// The latest test. It outlives its dialog, so that the user can come back from a run.
 #[derive(Clone, Copy, Default)]
@@ -80,9 +88,9 @@ impl Stress {
 }
 
 /// Forgets the last test. `input` is tested once the dialog is open.
-fn reset(page: Page, input: Input) {
-    let stress = page.stress;
-    runner::stop(page);
+fn reset(cx: StressContext, input: Input) {
+    let stress = cx.stress;
+    runner::stop(cx);
     stress.input.set(input);
     stress.results.set(None);
     stress.error.set(None);
@@ -94,27 +102,27 @@ fn reset(page: Page, input: Input) {
 }
 
 /// Tests the present text of the tested files.
-fn run_again(page: Page) {
-    reset(page, untrack(|| input::present(page)));
-    runner::start(page);
+fn run_again(cx: StressContext) {
+    reset(cx, untrack(|| input::present(cx)));
+    runner::start(cx);
     dom::focus_soon("stress-run");
 }
 
 /// Returns the finding with a name, in each language.
-fn translations(page: Page, name: &str) -> Option<[Finding; 2]> {
-    let results = page.stress.results.get_untracked()?;
+fn translations(cx: StressContext, name: &str) -> Option<[Finding; 2]> {
+    let results = cx.stress.results.get_untracked()?;
     let at = results.reports[0].findings.iter().position(|it| it.name == name)?;
     Some(results.reports.each_ref().map(|it| it.findings[at].clone()))
 }
 
 /// Reads the report in the page's language.
-fn with_report<T>(page: Page, read: impl FnOnce(&Report) -> Option<T>) -> Option<T> {
-    read(&page.stress.results.get()?.reports[page.lang.get()])
+fn with_report<T>(cx: StressContext, read: impl FnOnce(&Report) -> Option<T>) -> Option<T> {
+    read(&cx.stress.results.get()?.reports[cx.lang.get()])
 }
 
 /// Returns a closure that yields one of the engine's labels in the page's language.
 fn word(label: Texts) -> impl Fn() -> &'static str + Copy + Send + Sync + 'static {
-    let lang = page().lang;
+    let lang = context::<StressContext>().lang;
     move || label[lang.get()]
 }
 
@@ -123,9 +131,9 @@ fn by_state(
     running: Message,
     stopped: Message,
 ) -> impl Fn() -> &'static str + Copy + Send + Sync + 'static {
-    let page = page();
+    let cx: StressContext = context();
     move || {
-        let message = if page.stress.is_running.get() { running } else { stopped };
-        message[page.lang.get()]
+        let message = if cx.stress.is_running.get() { running } else { stopped };
+        message[cx.lang.get()]
     }
 }

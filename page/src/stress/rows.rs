@@ -2,11 +2,12 @@
 
 use leptos::prelude::*;
 
+use super::StressContext;
 use super::selection::{Position, select};
 use super::strip::{Strip, mark};
 use super::{by_state, with_report, word};
+use crate::context::context;
 use crate::derived::memo;
-use crate::page::page;
 use crate::panel::prose;
 use crate::text::t;
 use orrery_i18n::stress as texts;
@@ -18,9 +19,9 @@ pub(super) fn row_id(row: usize) -> String {
 
 #[component]
 pub(super) fn Rows(shown: Memo<Option<Position>>) -> impl IntoView {
-    let page = page();
+    let cx: StressContext = context();
     let shape = memo(move || {
-        with_report(page, |it| {
+        with_report(cx, |it| {
             Some(it.rows.iter().map(|row| row.disruption).enumerate().collect::<Vec<_>>())
         })
     });
@@ -36,13 +37,12 @@ pub(super) fn Rows(shown: Memo<Option<Position>>) -> impl IntoView {
     };
     let is_used = move |wanted: Mark| {
         let has = |row: &Row| row.runs.iter().any(|it| it.mark == wanted);
-        wanted != Mark::NeverUp
-            || with_report(page, |it| Some(it.rows.iter().any(has))) == Some(true)
+        wanted != Mark::NeverUp || with_report(cx, |it| Some(it.rows.iter().any(has))) == Some(true)
     };
     let legend = Mark::ALL
         .map(|it| view! { <li hidden=move || !is_used(it)>{mark(it)}{word(texts::mark(it))}</li> });
     let name_width = move || {
-        let longest = with_report(page, |it| it.workloads.iter().map(String::len).max());
+        let longest = with_report(cx, |it| it.workloads.iter().map(String::len).max());
         format!("--name-w:{}ch", longest.unwrap_or(0) + 1)
     };
     view! {
@@ -62,14 +62,14 @@ fn row_in_turn(report: &Report) -> Option<usize> {
 /// A row. It is rendered again only when its results change, so the focus stays in the others.
 #[component]
 fn ResultRow(index: usize, shown: Memo<Option<Position>>) -> impl IntoView {
-    let page = page();
+    let cx: StressContext = context();
     let row = memo(move || {
-        with_report(page, |it| {
+        with_report(cx, |it| {
             it.rows.get(index).map(|row| (row.clone(), it.workloads[row.workload].clone()))
         })
     });
-    let is_in_turn = memo(move || with_report(page, row_in_turn) == Some(index));
-    let choose = move |finding: Option<usize>| select(page, Position { row: Some(index), finding });
+    let is_in_turn = memo(move || with_report(cx, row_in_turn) == Some(index));
+    let choose = move |finding: Option<usize>| select(cx, Position { row: Some(index), finding });
     let content = move || {
         let (row, workload) = row.get()?;
         let main = row.findings.first().copied();
@@ -79,7 +79,7 @@ fn ResultRow(index: usize, shown: Memo<Option<Position>>) -> impl IntoView {
                 <button
                     type="button"
                     class="stress__badge"
-                    aria-label=move || texts::page::finding(finding + 1).text(page.lang.get())
+                    aria-label=move || texts::page::finding(finding + 1).text(cx.lang.get())
                     aria-current=move || shown.get().is_some_and(|it| it.finding == Some(finding)).then_some("true")
                     on:click=move |_| choose(Some(finding))
                 >

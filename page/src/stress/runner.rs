@@ -5,8 +5,9 @@ use std::time::Duration;
 
 use leptos::prelude::*;
 
+use super::StressContext;
 use crate::engine;
-use crate::page::{Dialog, Page};
+use crate::page::Dialog;
 use orrery_protocol::stress::{Pool, Request, Response, worker_count};
 
 /// The interval at which the progress is shown, and a Cancel or a lost worker is noticed.
@@ -24,88 +25,88 @@ pub(super) struct Runner {
 
 /// Returns whether the page's cluster stands still. Behind the dialog, its frames would only take
 /// processor time from the test.
-pub fn holds_cluster(page: Page) -> bool {
-    page.stress.is_running.get() && page.dialog.with(|it| matches!(it, Some(Dialog::Stress)))
+pub fn holds_cluster(cx: StressContext) -> bool {
+    cx.stress.is_running.get() && cx.dialog.with(|it| matches!(it, Some(Dialog::Stress)))
 }
 
 /// Drops the engines of the last test.
-pub(super) fn stop(page: Page) {
-    page.stress.runner.update_value(|runner| {
+pub(super) fn stop(cx: StressContext) {
+    cx.stress.runner.update_value(|runner| {
         runner.pool = None;
         runner.is_local = false;
     });
 }
 
 /// Starts the test, unless it has been started.
-pub(super) fn start(page: Page) {
-    let stress = page.stress;
+pub(super) fn start(cx: StressContext) {
+    let stress = cx.stress;
     if stress.runner.with_value(|it| it.pool.is_some()) {
         return;
     }
     let options = stress.options.get_untracked();
     let count = worker_count(window().navigator().hardware_concurrency() as usize, &options);
     let mut pool = Pool::new(stress.input.get_untracked(), options);
-    let start_worker = |_| engine::start_pool_worker(move || poll(page, Duration::ZERO));
+    let start_worker = |_| engine::start_pool_worker(move || poll(cx, Duration::ZERO));
     (0..count).filter_map(start_worker).for_each(|it| pool.add_worker(it));
     stress.runner.update_value(|it| it.pool = Some(pool));
     stress.is_running.set(true);
-    poll(page, Duration::ZERO);
+    poll(cx, Duration::ZERO);
 }
 
 /// Sends a request to one of the test's engines.
-pub(super) fn post(page: Page, request: Request) {
-    with_pool(page, |pool| pool.ask(request));
-    poll(page, Duration::ZERO);
+pub(super) fn post(cx: StressContext, request: Request) {
+    with_pool(cx, |pool| pool.ask(request));
+    poll(cx, Duration::ZERO);
 }
 
-fn with_pool<T>(page: Page, act: impl FnOnce(&mut Pool) -> T) -> Option<T> {
-    page.stress.runner.try_update_value(|it| it.pool.as_mut().map(act))?
+fn with_pool<T>(cx: StressContext, act: impl FnOnce(&mut Pool) -> T) -> Option<T> {
+    cx.stress.runner.try_update_value(|it| it.pool.as_mut().map(act))?
 }
 
-fn poll(page: Page, elapsed: Duration) {
-    let responses = with_pool(page, |pool| {
-        if !page.stress.is_running.get_untracked() {
+fn poll(cx: StressContext, elapsed: Duration) {
+    let responses = with_pool(cx, |pool| {
+        if !cx.stress.is_running.get_untracked() {
             pool.stop();
         }
         pool.poll(elapsed)
     });
-    page.stress.runner.update_value(|runner| {
+    cx.stress.runner.update_value(|runner| {
         let Some(pool) = &runner.pool else { return };
         if pool.needs_engine() && !std::mem::replace(&mut runner.is_local, true) {
-            leptos::task::spawn_local(take_over(page));
+            leptos::task::spawn_local(take_over(cx));
         }
         if pool.is_busy() && !std::mem::replace(&mut runner.has_timer, true) {
             let interval = if runner.is_local { LOCAL_TICK } else { TICK };
-            set_timeout(move || tick(page, interval), interval);
+            set_timeout(move || tick(cx, interval), interval);
         }
     });
-    responses.into_iter().flatten().for_each(|it| handle(page, it));
+    responses.into_iter().flatten().for_each(|it| handle(cx, it));
 }
 
 /// Polls on the timer. Counting its intervals leaves out the time in which the computer sleeps.
-fn tick(page: Page, interval: Duration) {
-    if page.stress.runner.try_update_value(|it| it.has_timer = false).is_none() {
+fn tick(cx: StressContext, interval: Duration) {
+    if cx.stress.runner.try_update_value(|it| it.has_timer = false).is_none() {
         return;
     }
-    poll(page, interval);
+    poll(cx, interval);
     // The end is shown together with its results.
-    if let Some(progress) = with_pool(page, |pool| pool.progress()).filter(|it| !it.is_finished) {
-        page.stress.progress.set(progress);
+    if let Some(progress) = with_pool(cx, |pool| pool.progress()).filter(|it| !it.is_finished) {
+        cx.stress.progress.set(progress);
     }
-    if !untrack(|| holds_cluster(page)) {
-        page.wake();
+    if !untrack(|| holds_cluster(cx)) {
+        cx.wake();
     }
 }
 
 /// Continues the test in the page's engine.
-async fn take_over(page: Page) {
+async fn take_over(cx: StressContext) {
     if let Some(port) = engine::own_port().await {
-        with_pool(page, |pool| pool.needs_engine().then(|| pool.add_local(port)));
+        with_pool(cx, |pool| pool.needs_engine().then(|| pool.add_local(port)));
     }
 }
 
-fn handle(page: Page, response: Response) {
-    let stress = page.stress;
+fn handle(cx: StressContext, response: Response) {
+    let stress = cx.stress;
     match response {
         Response::Refused(error) => {
             stress.error.set(Some(error));
@@ -118,8 +119,8 @@ fn handle(page: Page, response: Response) {
                 stress.is_running.set(false);
             }
         }
-        Response::Script(Some(script)) => super::watch::show(page, script),
-        Response::Edited(files) => super::accept::receive(page, files),
+        Response::Script(Some(script)) => super::watch::show(cx, script),
+        Response::Edited(files) => super::accept::receive(cx, files),
         Response::Script(None) | Response::Worked(..) => {}
     }
 }

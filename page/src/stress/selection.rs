@@ -4,9 +4,9 @@
 
 use leptos::prelude::*;
 
+use super::StressContext;
 use super::with_report;
 use crate::dom;
-use crate::page::Page;
 use orrery_report::{Finding, Report};
 
 #[derive(Clone, PartialEq, Eq)]
@@ -56,8 +56,8 @@ impl Selection {
 }
 
 /// Shows the details of a row or a finding, and moves the focus to them.
-pub(super) fn select(page: Page, position: Position) {
-    let selection = untrack(|| with_report(page, |it| Some(Selection::new(it, position))));
-    page.stress.selected.set(selection);
+pub(super) fn select(cx: StressContext, position: Position) {
+    let selection = untrack(|| with_report(cx, |it| Some(Selection::new(it, position))));
+    cx.stress.selected.set(selection);
     dom::focus_soon("stress-details");
 }

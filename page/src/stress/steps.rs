@@ -4,12 +4,14 @@
 
 use leptos::prelude::*;
 
+use super::StressContext;
 use super::input::as_edited;
 use super::watch::{self, own_applied};
 use super::{edits, translations, word};
+use crate::context::context;
 use crate::derived::memo;
 use crate::dom;
-use crate::page::{LayoutPanel, Page, page};
+use crate::page::LayoutPanel;
 use crate::panel::prose;
 use crate::text::{label, t};
 use crate::widgets::{Button, IconButton, diff};
@@ -38,19 +40,19 @@ impl Plan {
     }
 
     /// Returns the files of the step that the cluster does not have yet.
-    fn unapplied(&self, page: Page) -> Vec<Source> {
-        let applied = own_applied(page);
+    fn unapplied(&self, cx: StressContext) -> Vec<Source> {
+        let applied = own_applied(cx);
         self.files().into_iter().filter(|it| !applied.contains(it)).collect()
     }
 
     /// Says what the user has to do now.
-    fn instruction(&self, page: Page) -> Message {
+    fn instruction(&self, cx: StressContext) -> Message {
         let command = &self.steps[0][self.at].command;
-        match self.unapplied(page).first() {
+        match self.unapplied(cx).first() {
             Some(file) if command.is_empty() => labels::apply_file(&file.name),
             Some(file) => labels::run_and_apply(command, &file.name),
-            None if is_rolling_out(page) => labels::ROLLING_OUT.into(),
-            None if self.is_at_last() && page.stress.options.with(|it| it.prunes) => {
+            None if is_rolling_out(cx) => labels::ROLLING_OUT.into(),
+            None if self.is_at_last() && cx.stress.options.with(|it| it.prunes) => {
                 labels::PRUNE_YOURSELF.into()
             }
             None if self.is_at_last() => labels::ALL_STEPS_APPLIED.into(),
@@ -59,29 +61,29 @@ impl Plan {
     }
 }
 
-fn is_rolling_out(page: Page) -> bool {
-    page.store.rollouts.with(|it| !it.in_progress.is_empty())
+fn is_rolling_out(cx: StressContext) -> bool {
+    cx.store.rollouts.with(|it| !it.in_progress.is_empty())
 }
 
 /// Writes a step into the editor, and shows a file that has to be applied.
-fn enter(page: Page, plan: Plan) {
-    edits::write(page, &plan.files());
-    edits::write(page, &untrack(|| plan.unapplied(page)));
-    page.stress.plan.set(Some(plan));
+fn enter(cx: StressContext, plan: Plan) {
+    edits::write(cx, &plan.files());
+    edits::write(cx, &untrack(|| plan.unapplied(cx)));
+    cx.stress.plan.set(Some(plan));
     dom::focus_soon("step-guide");
 }
 
 /// Returns to the user's cluster, with the first step of a finding's advice in the editor.
-pub(super) fn begin(page: Page, name: &str) {
-    let Some(findings) = translations(page, name) else { return };
+pub(super) fn begin(cx: StressContext, name: &str) {
+    let Some(findings) = translations(cx, name) else { return };
     let steps = findings.map(|it| it.proposal.unwrap_or_default().steps);
     let Some(first) = steps[0].first() else { return };
-    let mut own = page.stress.input.get_untracked().files;
+    let mut own = cx.stress.input.get_untracked().files;
     own.retain(|file| first.files.iter().any(|it| it.name == file.name));
-    page.dialog.set(None);
-    enter(page, Plan { steps, at: 0, own });
-    watch::leave(page);
-    page.show_panel(LayoutPanel::Editor);
+    cx.dialog.set(None);
+    enter(cx, Plan { steps, at: 0, own });
+    watch::leave(cx);
+    cx.show_panel(LayoutPanel::Editor);
 }
 
 /// The steps of a proposal, each with its changed lines.
@@ -100,28 +102,28 @@ pub(super) fn list(steps: &[ProposalStep]) -> AnyView {
 /// The guide. It hides while the editor has other text, which the next step would overwrite.
 #[component]
 pub fn StepGuide() -> impl IntoView {
-    let page = page();
-    let plan = page.stress.plan;
-    let holds = move |test: fn(&Plan, Page) -> bool| {
-        memo(move || plan.get().is_some_and(|it| test(&it, page)))
+    let cx: StressContext = context();
+    let plan = cx.stress.plan;
+    let holds = move |test: fn(&Plan, StressContext) -> bool| {
+        memo(move || plan.get().is_some_and(|it| test(&it, cx)))
     };
-    let is_shown = holds(|plan, page| {
+    let is_shown = holds(|plan, cx| {
         let files = plan.files();
-        files.iter().all(|it| page.editor.files.named(&it.name).is_some())
-            && as_edited(page, &files) == files
+        files.iter().all(|it| cx.editor.files.named(&it.name).is_some())
+            && as_edited(cx, &files) == files
     });
-    let has_next = holds(|plan, page| !plan.is_at_last() && plan.unapplied(page).is_empty());
-    let can_undo = holds(|plan, page| plan.at == 0 && !plan.unapplied(page).is_empty());
+    let has_next = holds(|plan, cx| !plan.is_at_last() && plan.unapplied(cx).is_empty());
+    let can_undo = holds(|plan, cx| plan.at == 0 && !plan.unapplied(cx).is_empty());
     let heading = move || {
         let Plan { steps, at, .. } = plan.get()?;
-        let lang = page.lang.get();
+        let lang = cx.lang.get();
         let number = labels::step_of(at + 1, steps[0].len()).text(lang);
         Some(view! { <strong>{number}</strong> " " {prose(&steps[lang][at].summary)} })
     };
-    let instruction = memo(move || Some(plan.get()?.instruction(page).text(page.lang.get())));
+    let instruction = memo(move || Some(plan.get()?.instruction(cx).text(cx.lang.get())));
     let next = move |_| {
         if let Some(plan) = plan.get_untracked().filter(|it| !it.is_at_last()) {
-            enter(page, Plan { at: plan.at + 1, ..plan });
+            enter(cx, Plan { at: plan.at + 1, ..plan });
         }
     };
     let close = move || {
@@ -129,7 +131,7 @@ pub fn StepGuide() -> impl IntoView {
         dom::focus("problems");
     };
     let undo = move |_| {
-        plan.get_untracked().into_iter().for_each(|it| edits::write(page, &it.own));
+        plan.get_untracked().into_iter().for_each(|it| edits::write(cx, &it.own));
         close();
     };
     view! {
@@ -151,7 +153,7 @@ pub fn StepGuide() -> impl IntoView {
                         <button
                             type="button"
                             class="button"
-                            class:button--primary=move || !is_rolling_out(page)
+                            class:button--primary=move || !is_rolling_out(cx)
                             on:click=next
                         >
                             {word(labels::NEXT_STEP)}

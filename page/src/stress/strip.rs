@@ -3,8 +3,9 @@
 use leptos::prelude::*;
 use web_sys::KeyboardEvent;
 
+use super::StressContext;
 use super::watch::open_run;
-use crate::page::page;
+use crate::context::context;
 use orrery_i18n::stress::page as stress_texts;
 use orrery_report::{Mark, Row, Run, RunId};
 
@@ -21,11 +22,11 @@ pub(super) fn marks(runs: &[Run]) -> impl IntoView + use<> {
 /// The runs of a row. `id` is unique in the page.
 #[component]
 pub(super) fn Strip(id: String, row: Row) -> impl IntoView {
-    let page = page();
+    let cx: StressContext = context();
     let Row { workload, disruption, runs, verdict, .. } = row;
     let last = runs.len().checked_sub(1)?;
     let current = RwSignal::new(0_usize);
-    let open = move |at: usize| open_run(page, RunId::new(workload, disruption, at as u32 + 1));
+    let open = move |at: usize| open_run(cx, RunId::new(workload, disruption, at as u32 + 1));
     let on_key = move |event: KeyboardEvent| {
         let at = current.get_untracked();
         match event.key().as_str() {
@@ -43,7 +44,7 @@ pub(super) fn Strip(id: String, row: Row) -> impl IntoView {
             <span
                 id=format!("{id}-{at}")
                 role="option"
-                aria-label=move || stress_texts::run(at + 1, run, page.lang.get())
+                aria-label=move || stress_texts::run(at + 1, run, cx.lang.get())
                 aria-selected=move || (current.get() == at).to_string()
                 on:click=move |_| open(at)
             >

@@ -4,39 +4,40 @@
 
 use leptos::prelude::*;
 
+use super::StressContext;
 use super::input::is_unchanged;
 use super::{edits, with_report, word};
+use crate::context::context;
 use crate::derived::memo;
-use crate::page::{Page, page};
 use crate::panel::prose;
 use orrery_i18n::stress::actions as labels;
 use orrery_i18n::{Lang, Texts, stress as texts};
 use orrery_report::{Disruption, Mark, Report, Row, Severity, Source};
 
 /// Returns the title of the dialog.
-pub(super) fn title(page: Page) -> String {
-    let lang = page.lang.get();
-    let is_change = page.stress.tests_change();
-    let has_rows = page.stress.progress.get().has_rows;
-    let is_partial = with_report(page, |it| Some(it.not_tested.is_empty())) == Some(false);
+pub(super) fn title(cx: StressContext) -> String {
+    let lang = cx.lang.get();
+    let is_change = cx.stress.tests_change();
+    let has_rows = cx.stress.progress.get().has_rows;
+    let is_partial = with_report(cx, |it| Some(it.not_tested.is_empty())) == Some(false);
     let result = |count: usize| match count {
         _ if !is_change => texts::page::result(count).text(lang),
         0 => labels::CHANGE_IS_CLEAN[lang].to_owned(),
         _ => labels::change_result(&texts::count(lang, count, texts::output::findings)).text(lang),
     };
-    match with_report(page, |it| (!it.rows.is_empty()).then(|| it.open_findings())) {
+    match with_report(cx, |it| (!it.rows.is_empty()).then(|| it.open_findings())) {
         Some(count) if has_rows && is_partial => texts::partly_tested(&result(count)).text(lang),
         Some(count) if has_rows => result(count),
-        Some(count) if !page.stress.is_running.get() => texts::page::incomplete(count).text(lang),
+        Some(count) if !cx.stress.is_running.get() => texts::page::incomplete(count).text(lang),
         _ if is_change => labels::CHANGE_TEST[lang].to_owned(),
         _ => texts::page::STRESS_TEST[lang].to_owned(),
     }
 }
 
 /// Names the tested files.
-pub(super) fn subject(page: Page) -> String {
-    let lang = page.lang.get();
-    let input = page.stress.input.get();
+pub(super) fn subject(cx: StressContext) -> String {
+    let lang = cx.lang.get();
+    let input = cx.stress.input.get();
     let names =
         |files: &[Source]| files.iter().map(|it| it.name.as_str()).collect::<Vec<_>>().join(", ");
     let Some(old) = input.old else { return labels::tested_alone(&names(&input.files)).text(lang) };
@@ -115,10 +116,10 @@ fn summarize(report: &Report, lang: Lang) -> Option<Summary> {
 
 #[component]
 pub(super) fn Verdict() -> impl IntoView {
-    let page = page();
-    let summary = memo(move || with_report(page, |it| summarize(it, page.lang.get())));
+    let cx: StressContext = context();
+    let summary = memo(move || with_report(cx, |it| summarize(it, cx.lang.get())));
     let can_apply = memo(move || {
-        with_report(page, |it| Some(it.combined.as_ref()?.applied)) > Some(0) && is_unchanged(page)
+        with_report(cx, |it| Some(it.combined.as_ref()?.applied)) > Some(0) && is_unchanged(cx)
     });
     let text = move || {
         let Summary { headline, remarks, .. } = summary.get()?;
@@ -134,7 +135,7 @@ pub(super) fn Verdict() -> impl IntoView {
                         type="button"
                         class="button button--primary"
                         title=word(labels::APPLY_ALL_HINT)
-                        on:click=move |_| edits::apply_all(page)
+                        on:click=move |_| edits::apply_all(cx)
                     >
                         {word(labels::APPLY_ALL)}
                     </button>

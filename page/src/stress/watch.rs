@@ -2,9 +2,11 @@
 
 use leptos::prelude::*;
 
+use super::StressContext;
 use super::{runner, word};
+use crate::context::context;
 use crate::dom;
-use crate::page::{Centre, Dialog, Page, page};
+use crate::page::{Centre, Dialog};
 use crate::panel::prose;
 use crate::text::label;
 use crate::widgets::{Button, IconButton};
@@ -25,47 +27,47 @@ pub(super) struct Watched {
 }
 
 /// Returns whether the page shows a run.
-pub fn is_watching(page: Page) -> bool {
-    page.workspace.get().is_some_and(|it| it.shows_run())
+pub fn is_watching(cx: StressContext) -> bool {
+    cx.workspace.get().is_some_and(|it| it.shows_run())
 }
 
 /// Returns the files as they were applied to the user's own cluster.
-pub(super) fn own_applied(page: Page) -> Vec<Source> {
-    if is_watching(page) {
-        return page.stress.watched.with(|it| it.applied.clone());
+pub(super) fn own_applied(cx: StressContext) -> Vec<Source> {
+    if is_watching(cx) {
+        return cx.stress.watched.with(|it| it.applied.clone());
     }
-    page.store.applied.get().into_iter().map(|it| Source::new(it.name, it.text)).collect()
+    cx.store.applied.get().into_iter().map(|it| Source::new(it.name, it.text)).collect()
 }
 
 /// Asks the engine for the script of a run, which [`show`] then gets.
-pub(super) fn open_run(page: Page, run: RunId) {
-    let Some(results) = page.stress.results.get_untracked() else { return };
+pub(super) fn open_run(cx: StressContext, run: RunId) {
+    let Some(results) = cx.stress.results.get_untracked() else { return };
     let Some(workload) = results.reports[0].workloads.get(run.workload) else { return };
     let name = texts::disruption(run.disruption)[0];
     let title = |lang: Lang| labels::run_title(name[lang], workload, run.seed).text(lang);
-    let centre = match untrack(|| is_watching(page)) {
-        true => page.stress.watched.with_untracked(|it| it.centre),
-        false => page.centre.get_untracked(),
+    let centre = match untrack(|| is_watching(cx)) {
+        true => cx.stress.watched.with_untracked(|it| it.centre),
+        false => cx.centre.get_untracked(),
     };
-    page.stress.watched.set(Watched {
+    cx.stress.watched.set(Watched {
         centre,
         title: in_each(title),
-        applied: untrack(|| own_applied(page)),
+        applied: untrack(|| own_applied(cx)),
     });
-    runner::post(page, Request::Script(run));
+    runner::post(cx, Request::Script(run));
 }
 
 /// Replaces the cluster with a run.
-pub(super) fn show(page: Page, script: String) {
-    let Some(workspace) = page.workspace.get_untracked() else { return };
-    page.dialog.set(None);
+pub(super) fn show(cx: StressContext, script: String) {
+    let Some(workspace) = cx.workspace.get_untracked() else { return };
+    cx.dialog.set(None);
     workspace.open_run(script, Centre::App);
 }
 
 /// Returns to the user's own cluster, if a run is open.
-pub(super) fn leave(page: Page) {
-    if let Some(workspace) = untrack(|| page.workspace.get().filter(|it| it.shows_run())) {
-        page.centre.set(page.stress.watched.with_untracked(|it| it.centre));
+pub(super) fn leave(cx: StressContext) {
+    if let Some(workspace) = untrack(|| cx.workspace.get().filter(|it| it.shows_run())) {
+        cx.centre.set(cx.stress.watched.with_untracked(|it| it.centre));
         workspace.leave_run();
     }
 }
@@ -73,13 +75,13 @@ pub(super) fn leave(page: Page) {
 /// The title of the open run, with the ways back.
 #[component]
 pub fn RunBar() -> impl IntoView {
-    let page = page();
-    let title = move || page.stress.watched.with(|it| prose(&it.title[page.lang.get()]));
+    let cx: StressContext = context();
+    let title = move || cx.stress.watched.with(|it| prose(&it.title[cx.lang.get()]));
     let close = move |_| {
-        leave(page);
+        leave(cx);
         dom::focus("centre");
     };
-    let report = move |_| page.dialog.set(Some(Dialog::Stress));
+    let report = move |_| cx.dialog.set(Some(Dialog::Stress));
     view! {
         <div class="run-bar">
             <p role="status">{title}</p>

@@ -2,19 +2,19 @@
 
 use leptos::prelude::*;
 
+use super::TeachingContext;
 use super::background::Background;
 use super::{OwnLesson, lessons_among, modal};
-use crate::page::Page;
 use crate::player::label;
 use orrery_i18n::{panels, teaching as texts};
 use orrery_protocol::teaching::LessonCheck;
 use orrery_view::document::ScriptDiagnostic;
 use orrery_view::editor::Caret;
 
-pub fn check_dialog(page: Page) -> Option<AnyView> {
-    let lang = page.lang.get_untracked();
-    let (active, _) = page.editor.active_file()?;
-    let lessons = lessons_among(&page.editor.files.all());
+pub fn check_dialog(cx: TeachingContext) -> Option<AnyView> {
+    let lang = cx.lang.get_untracked();
+    let (active, _) = cx.editor.active_file()?;
+    let lessons = lessons_among(&cx.editor.files.all());
     let OwnLesson { file, script } = lessons.into_iter().find(|it| it.file == active)?;
     let result: RwSignal<Option<Option<LessonCheck>>> = RwSignal::new(None);
     leptos::task::spawn_local(async move {
@@ -30,7 +30,7 @@ pub fn check_dialog(page: Page) -> Option<AnyView> {
     };
     let details = move || match result.get() {
         None => view! { <progress aria-labelledby="check-verdict"></progress> }.into_any(),
-        Some(checked) => findings(page, checked.unwrap_or_default()),
+        Some(checked) => findings(cx, checked.unwrap_or_default()),
     };
     let body = view! {
         <div class="teaching">
@@ -42,12 +42,12 @@ pub fn check_dialog(page: Page) -> Option<AnyView> {
 }
 
 /// Lists the errors, the warnings and the answers, each with a button that goes to its line.
-fn findings(page: Page, checked: LessonCheck) -> AnyView {
-    let lang = page.lang.get_untracked();
+fn findings(cx: TeachingContext, checked: LessonCheck) -> AnyView {
+    let lang = cx.lang.get_untracked();
     let diagnostic = |it: ScriptDiagnostic, class: &'static str, severity: &str| {
         let message =
             view! { {format!("{severity}: ")}<span lang="en">{it.message.to_string()}</span> };
-        finding(page, &it.file, it.at, class, message.into_any())
+        finding(cx, &it.file, it.at, class, message.into_any())
     };
     let errors = checked.errors.into_iter();
     let errors = errors.map(|it| diagnostic(it, "teaching__error", panels::SEVERITY_ERROR[lang]));
@@ -55,26 +55,28 @@ fn findings(page: Page, checked: LessonCheck) -> AnyView {
     let warnings =
         warnings.map(|it| diagnostic(it, "teaching__warning", panels::SEVERITY_WARNING[lang]));
     let answers = checked.answers.into_iter().map(|(line, answer)| {
-        finding(page, "", Caret { line, col: 1 }, "", label(&texts::answer_is(&answer).brief(lang)))
+        finding(cx, "", Caret { line, col: 1 }, "", label(&texts::answer_is(&answer).brief(lang)))
     });
     let items: Vec<AnyView> = errors.chain(warnings).chain(answers).collect();
     view! { <ul class="teaching__findings">{items}</ul> }.into_any()
 }
 
-fn finding(page: Page, file: &str, at: Caret, class: &'static str, message: AnyView) -> AnyView {
-    let line = texts::line(at.line).text(page.lang.get_untracked());
-    let active = page.editor.active_file().map(|(name, _)| name);
-    let other = page
-        .editor
-        .files
-        .all()
-        .into_iter()
-        .find(|it| it.0 == file && Some(&it.0) != active.as_ref());
+fn finding(
+    cx: TeachingContext,
+    file: &str,
+    at: Caret,
+    class: &'static str,
+    message: AnyView,
+) -> AnyView {
+    let line = texts::line(at.line).text(cx.lang.get_untracked());
+    let active = cx.editor.active_file().map(|(name, _)| name);
+    let other =
+        cx.editor.files.all().into_iter().find(|it| it.0 == file && Some(&it.0) != active.as_ref());
     let place = if other.is_some() { format!("{file}: {line}") } else { line };
     let go = move |_| {
-        page.dialog.set(None);
-        other.clone().into_iter().for_each(|(name, text)| page.editor.files.put(name, text));
-        request_animation_frame(move || page.focus_editor(at));
+        cx.dialog.set(None);
+        other.clone().into_iter().for_each(|(name, text)| cx.editor.files.put(name, text));
+        request_animation_frame(move || cx.focus_editor(at));
     };
     view! {
         <li class=class>

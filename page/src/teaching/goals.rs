@@ -2,26 +2,27 @@
 
 use leptos::prelude::*;
 
+use super::TeachingContext;
 use super::modal;
 use crate::dom;
-use crate::page::{Dialog, Page};
+use crate::page::Dialog;
 use crate::player::{button, label};
 use orrery_i18n::teaching as texts;
 use orrery_view::draft::{goals, with_goals};
 use orrery_view::editor::{Caret, FileView};
 
 /// Opens a draft in the editor, and the dialog above it if there is a goal to spare.
-pub fn open_draft(page: Page, draft: FileView) {
+pub fn open_draft(cx: TeachingContext, draft: FileView) {
     let has_choice = goals(&draft.text).len() > 1;
-    page.workspace.follow_files(|| page.editor.files.open(draft.name, draft.text));
+    cx.workspace.follow_files(|| cx.editor.files.open(draft.name, draft.text));
     if has_choice {
-        page.dialog.set(Some(Dialog::Goals));
+        cx.dialog.set(Some(Dialog::Goals));
     }
 }
 
-pub fn goals_dialog(page: Page) -> Option<AnyView> {
-    let lang = page.lang.get_untracked();
-    let (name, draft) = page.editor.active_file()?;
+pub fn goals_dialog(cx: TeachingContext) -> Option<AnyView> {
+    let lang = cx.lang.get_untracked();
+    let (name, draft) = cx.editor.active_file()?;
     let sentences = goals(&draft);
     let ticked = RwSignal::new(vec![true; sentences.len()]);
     let item = |(at, sentence): (usize, &&str)| {
@@ -44,11 +45,11 @@ pub fn goals_dialog(page: Page) -> Option<AnyView> {
     let items = sentences.iter().enumerate().map(item).collect_view();
     Effect::new(move || {
         let text = ticked.with(|ticked| with_goals(&draft, ticked));
-        page.editor.files.put(name.clone(), text);
+        cx.editor.files.put(name.clone(), text);
     });
     let done = move || {
-        page.dialog.set(None);
-        request_animation_frame(move || page.focus_editor(Caret { line: 1, col: 1 }));
+        cx.dialog.set(None);
+        request_animation_frame(move || cx.focus_editor(Caret { line: 1, col: 1 }));
     };
     let body = view! {
         <div class="teaching">

@@ -5,9 +5,10 @@
 use leptos::prelude::*;
 use smol_str::SmolStr;
 
+use super::TeachingContext;
 use super::background::Background;
 use super::{OwnLesson, lessons_among};
-use crate::page::{Dialog, Page};
+use crate::page::Dialog;
 use orrery_view::document::OpenAt;
 use orrery_view::grading::{GradeError, GradeRow, GradedLesson, HAND_INS_MAX, HandIn, Submission};
 use orrery_view::order;
@@ -38,13 +39,13 @@ pub struct Grades {
 }
 
 /// Opens the table, and adds the lessons and the hand-ins among some files to it.
-pub fn open_grades(page: Page, mut files: Vec<(SmolStr, String)>) {
+pub fn open_grades(cx: TeachingContext, mut files: Vec<(SmolStr, String)>) {
     order::sort_by(&mut files, |one, other| order::natural(&one.0, &other.0));
-    let grades = page.teaching;
-    let is_open = page.dialog.with_untracked(|it| *it == Some(Dialog::Grades));
+    let grades = cx.teaching;
+    let is_open = cx.dialog.with_untracked(|it| *it == Some(Dialog::Grades));
     if !is_open {
-        lessons_at_hand(page).into_iter().for_each(|lesson| grades.add_lesson(lesson));
-        page.dialog.set(Some(Dialog::Grades));
+        lessons_at_hand(cx).into_iter().for_each(|lesson| grades.add_lesson(lesson));
+        cx.dialog.set(Some(Dialog::Grades));
     }
     let mut dropped = lessons_among(&files);
     let has_hand_ins = files.iter().any(|(name, text)| HandIn::is_in(name, text));
@@ -67,46 +68,46 @@ pub fn open_grades(page: Page, mut files: Vec<(SmolStr, String)>) {
         grades.choose(lesson.file.clone());
     }
     dropped.into_iter().for_each(|lesson| grades.add_lesson(lesson));
-    grade(page);
+    grade(cx);
 }
 
 /// Returns the teacher's lessons that the page has open: in the editor, and in the player.
-fn lessons_at_hand(page: Page) -> Vec<OwnLesson> {
-    let player = page.store.interactive.get_untracked();
+fn lessons_at_hand(cx: TeachingContext) -> Vec<OwnLesson> {
+    let player = cx.store.interactive.get_untracked();
     let is_hand_in = player.as_ref().is_some_and(|it| !it.learner.is_empty());
-    let workspace = page.workspace.get_untracked();
+    let workspace = cx.workspace.get_untracked();
     let Some(workspace) = workspace.filter(|_| !is_hand_in) else { return Vec::new() };
     let played = player.filter(|it| it.id.is_empty() && it.is_graded).map(|it| OwnLesson {
-        file: page.lang.get_untracked().pick(&it.title).into(),
+        file: cx.lang.get_untracked().pick(&it.title).into(),
         script: workspace.document_at(OpenAt::Start, None).script,
     });
-    let mut files = page.editor.files.all();
-    files.retain(|(_, text)| !page.teaching.opened.with_value(|it| it.contains(text.as_str())));
+    let mut files = cx.editor.files.all();
+    files.retain(|(_, text)| !cx.teaching.opened.with_value(|it| it.contains(text.as_str())));
     lessons_among(&files).into_iter().chain(played).collect()
 }
 
 /// Grades the hand-ins that have no row yet.
-pub(super) fn grade(page: Page) {
-    let grades = page.teaching;
+pub(super) fn grade(cx: TeachingContext) {
+    let grades = cx.teaching;
     grades.run.update_value(|run| *run += 1);
     let run = grades.run.get_value();
     let background = Background::new(move || grades.run.try_get_value() == Some(run));
-    leptos::task::spawn_local(async move { _ = fill_table(page, background).await });
+    leptos::task::spawn_local(async move { _ = fill_table(cx, background).await });
 }
 
-async fn fill_table(page: Page, mut background: Background) -> Option<()> {
-    let grades = page.teaching;
+async fn fill_table(cx: TeachingContext, mut background: Background) -> Option<()> {
+    let grades = cx.teaching;
     if grades.chosen.with_untracked(SmolStr::is_empty) {
-        let key = guess_lesson(page, &mut background).await;
+        let key = guess_lesson(cx, &mut background).await;
         grades.choose(key.filter(|_| background.is_wanted())?);
     }
     let key = grades.chosen.get_untracked();
     let script = match key.strip_prefix(LIBRARY) {
-        Some(name) => page.learn.library_script(name).await?,
+        Some(name) => cx.learn.library_script(name).await?,
         None => grades.own.get_untracked().into_iter().find(|it| it.file == key)?.script,
     };
     let frozen = match key.strip_prefix(LIBRARY) {
-        Some(name) => page.learn.frozen_scripts(name).await,
+        Some(name) => cx.learn.frozen_scripts(name).await,
         None => Vec::new(),
     };
     let lesson = background.describe(script.clone()).await;
@@ -132,18 +133,18 @@ async fn fill_table(page: Page, mut background: Background) -> Option<()> {
 }
 
 /// Returns the key of the lesson that the first hand-ins are for, if the teacher has it.
-async fn guess_lesson(page: Page, background: &mut Background) -> Option<SmolStr> {
+async fn guess_lesson(cx: TeachingContext, background: &mut Background) -> Option<SmolStr> {
     let first = |all: &Vec<Submission>| -> Vec<HandIn> {
         let readable = all.iter().filter(|it| it.error.is_none());
         readable.take(IDENTIFIED_MAX).map(|it| it.hand_in.clone()).collect()
     };
-    for hand_in in page.teaching.hand_ins.with_untracked(first) {
+    for hand_in in cx.teaching.hand_ins.with_untracked(first) {
         let Some((name, title)) = background.identify(hand_in.text).await else { continue };
-        if untrack(|| page.learn.path_of(&name)).is_some() {
+        if untrack(|| cx.learn.path_of(&name)).is_some() {
             return Some(format!("{LIBRARY}{name}").into());
         }
         let has_title = |it: &OwnLesson| it.script.contains(&format!("# {title}"));
-        if let Some(own) = page.teaching.own.get_untracked().into_iter().find(has_title) {
+        if let Some(own) = cx.teaching.own.get_untracked().into_iter().find(has_title) {
             return Some(own.file);
         }
     }
@@ -151,10 +152,10 @@ async fn guess_lesson(page: Page, background: &mut Background) -> Option<SmolStr
 }
 
 /// Replaces the cluster with a learner's attempt.
-pub(super) fn open_attempt(page: Page, document: String) {
-    page.teaching.opened.set_value(document.clone());
-    page.dialog.set(None);
-    crate::learn::open_document(page, document);
+pub(super) fn open_attempt(cx: TeachingContext, document: String) {
+    cx.teaching.opened.set_value(document.clone());
+    cx.dialog.set(None);
+    crate::learn::open_document(cx.to(), document);
 }
 
 impl Grades {

@@ -16,8 +16,8 @@ use orrery_view::grading::{NAME_MAX, clean_name};
 const LAST_NAME: &str = "learner";
 
 pub fn hand_in_dialog(workspace: Workspace) -> AnyView {
-    let page = workspace.page;
-    let lang = page.lang.get_untracked();
+    let cx = workspace.cx;
+    let lang = cx.lang.get_untracked();
     let name = RwSignal::new(TAB.find(LAST_NAME).unwrap_or_default());
     let is_unnamed = Signal::derive(move || name.with(|name| clean_name(name).is_empty()));
     // A toast would be behind the dialog.

@@ -15,6 +15,7 @@ mod table;
 use leptos::prelude::*;
 use smol_str::SmolStr;
 
+use crate::context::feature_context;
 use crate::widgets::Modal;
 use orrery_view::grading::is_session;
 use orrery_view::library::{script_of, with_translations};
@@ -25,6 +26,15 @@ pub use grades::{Grades, open_grades};
 pub use hand_in::hand_in_dialog;
 pub use scorm::scorm_dialog;
 pub use table::grades_dialog;
+
+feature_context! {
+    TeachingContext {
+        teaching: Grades,
+        editor: crate::editor::EditorState,
+        learn: crate::learn::LearnState,
+        workspace: crate::workspace::WorkspaceState,
+    }
+}
 
 /// A lesson of the teacher's own.
 #[derive(Clone, PartialEq, Eq)]

@@ -7,22 +7,22 @@ use leptos::prelude::*;
 use smol_str::SmolStr;
 use wasm_bindgen::prelude::*;
 
+use super::TeachingContext;
 use super::background::Background;
 use super::{OwnLesson, lessons_among, modal};
 use crate::dom::{self, call, get};
 use crate::learn::entries;
-use crate::page::Page;
 use crate::player::label;
 use crate::widgets::{Button, ButtonKind};
 use orrery_i18n::{Lang, teaching as texts};
 use orrery_view::course::Path;
 use orrery_view::grading::GradeError;
 
-pub fn scorm_dialog(page: Page) -> AnyView {
-    let lang = page.lang.get_untracked();
-    let mut files = page.editor.files.all();
-    let opened = page.workspace.get_untracked().into_iter().flat_map(|it| it.opened_lesson());
-    files.extend(opened.filter(|(name, _)| untrack(|| page.editor.files.named(name)).is_none()));
+pub fn scorm_dialog(cx: TeachingContext) -> AnyView {
+    let lang = cx.lang.get_untracked();
+    let mut files = cx.editor.files.all();
+    let opened = cx.workspace.get_untracked().into_iter().flat_map(|it| it.opened_lesson());
+    files.extend(opened.filter(|(name, _)| untrack(|| cx.editor.files.named(name)).is_none()));
     let own = lessons_among(&files);
     // The teacher's files, and the names of the library's lessons.
     let chosen = RwSignal::new(own.iter().map(|it| it.file.clone()).collect::<BTreeSet<_>>());
@@ -31,13 +31,13 @@ pub fn scorm_dialog(page: Page) -> AnyView {
     let files = own.iter().map(|it| (it.file.clone(), it.file.clone())).collect();
     let mut groups = vec![group(texts::OWN_LESSONS[lang], files, chosen, true)];
     for path in Path::ALL {
-        let lessons = untrack(|| entries(page, path.prefix())).into_iter();
+        let lessons = untrack(|| entries(cx.to(), path.prefix())).into_iter();
         let lessons = lessons.map(|it| (it.id, it.title[lang].clone())).collect();
         groups.push(group(crate::learn::path_texts(lang, path)[0], lessons, chosen, false));
     }
     let pack = move |_| {
         is_packing.set(true);
-        let packed = pack(page, own.clone(), chosen.get_untracked(), status);
+        let packed = pack(cx, own.clone(), chosen.get_untracked(), status);
         leptos::task::spawn_local(async move {
             let result = packed.await.err().unwrap_or(texts::PACKED[lang].to_owned());
             status.try_set(Some(result));
@@ -89,14 +89,14 @@ fn group(
 
 /// Makes the package and saves it, or says why not.
 async fn pack(
-    page: Page,
+    cx: TeachingContext,
     own: Vec<OwnLesson>,
     chosen: BTreeSet<SmolStr>,
     status: RwSignal<Option<String>>,
 ) -> Result<(), String> {
-    let lang = page.lang.get_untracked();
+    let lang = cx.lang.get_untracked();
     let lessons = Array::new();
-    for entry in untrack(|| entries(page, "")).iter().filter(|it| chosen.contains(&it.id)) {
+    for entry in untrack(|| entries(cx.to(), "")).iter().filter(|it| chosen.contains(&it.id)) {
         let title = entry.title.each_ref().map(SmolStr::as_str);
         lessons.push(&lesson(&entry.id, title, &format!("example={}", entry.id)));
     }

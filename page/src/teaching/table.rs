@@ -2,10 +2,10 @@
 
 use leptos::prelude::*;
 
+use super::TeachingContext;
 use super::grades::{LIBRARY, grade, open_attempt};
 use super::{modal, open_grades};
 use crate::dom;
-use crate::page::Page;
 use crate::player::button;
 use crate::widgets::{Button, ButtonKind};
 use crate::workspace::{Workspace, pick};
@@ -16,9 +16,9 @@ use orrery_view::editor::ExampleGroup;
 use orrery_view::grading::{Grade, GradeRow, GradedLesson, HAND_INS_MAX, Submission, TaskState};
 
 pub fn grades_dialog(workspace: Workspace) -> AnyView {
-    let page = workspace.page;
-    let lang = page.lang.get_untracked();
-    let grades = page.teaching;
+    let cx: TeachingContext = workspace.cx.to();
+    let lang = cx.lang.get_untracked();
+    let grades = cx.teaching;
     let lesson = move || grades.lesson.get()?.ok();
     let done = move || grades.rows.with(Vec::len);
     let all = move || grades.hand_ins.with(Vec::len);
@@ -44,7 +44,7 @@ pub fn grades_dialog(workspace: Workspace) -> AnyView {
         <div class="teaching teaching--wide">
             <p class="keys__note">{texts::GRADE_NOTE[lang]}</p>
             {inputs(workspace, lang)}
-            <label class="teaching__field">{texts::YOUR_COPY[lang]}{move || lessons(page, lang)}</label>
+            <label class="teaching__field">{texts::YOUR_COPY[lang]}{move || lessons(cx.to(), lang)}</label>
             <p id="grades-status" role="status">{status}</p>
             <progress
                 aria-labelledby="grades-status"
@@ -52,7 +52,7 @@ pub fn grades_dialog(workspace: Workspace) -> AnyView {
                 max=all
                 value=done
             ></progress>
-            {move || lesson().filter(|_| done() > 0).map(|lesson| table(page, &lesson, lang))}
+            {move || lesson().filter(|_| done() > 0).map(|lesson| table(cx.to(), &lesson, lang))}
             <div class="dialog__foot">
                 <Button disabled=is_empty on_click=move |_| grades.clear()>
                     {texts::CLEAR[lang]}
@@ -70,7 +70,7 @@ pub fn grades_dialog(workspace: Workspace) -> AnyView {
 fn inputs(workspace: Workspace, lang: Lang) -> AnyView {
     let links = RwSignal::new(String::new());
     let add = move |_| {
-        open_grades(workspace.page, vec![(texts::PASTED[lang].into(), links.get_untracked())]);
+        open_grades(workspace.cx.to(), vec![(texts::PASTED[lang].into(), links.get_untracked())]);
         links.set(String::new());
     };
     let is_blank = Signal::derive(move || links.with(|it| it.trim().is_empty()));
@@ -95,8 +95,8 @@ fn inputs(workspace: Workspace, lang: Lang) -> AnyView {
 }
 
 /// Renders the choice of the lesson that grades.
-fn lessons(page: Page, lang: Lang) -> AnyView {
-    let grades = page.teaching;
+fn lessons(cx: TeachingContext, lang: Lang) -> AnyView {
+    let grades = cx.teaching;
     let option = move |key: String, title: String| {
         let own = key.clone();
         let is_chosen = move || grades.chosen.get() == own;
@@ -121,24 +121,24 @@ fn lessons(page: Page, lang: Lang) -> AnyView {
             .map(|name| option(format!("{LIBRARY}{name}"), texts::former_lesson(name).text(lang)));
         group(it.title[lang].to_string(), options.chain(merged).collect())
     };
-    page.store.examples.with(|all| {
+    cx.store.examples.with(|all| {
         groups.extend(all.iter().filter(|it| Path::of_group(it.id).is_some()).map(of_library));
     });
     let choose = move |event: web_sys::Event| {
         grades.choose(event_target_value(&event).into());
-        grade(page);
+        grade(cx);
     };
     view! { <select id="grades-lesson" on:change=dom::while_mounted(choose)>{groups}</select> }
         .into_any()
 }
 
-fn table(page: Page, lesson: &GradedLesson, lang: Lang) -> AnyView {
+fn table(cx: TeachingContext, lesson: &GradedLesson, lang: Lang) -> AnyView {
     let mut head = vec![texts::LEARNER[lang].to_owned()];
     head.extend(task_headings(lesson, lang));
     head.push(texts::TOTAL[lang].to_owned());
     let columns = head.len() - 1;
     let head = head.into_iter().map(|text| view! { <th scope="col">{text}</th> }).collect_view();
-    let form_columns = page.teaching.hand_ins.with(|all| Submission::columns(all));
+    let form_columns = cx.teaching.hand_ins.with(|all| Submission::columns(all));
     let form_head = form_columns.iter().map(|column| {
         let text = form_text(column_heading(column, lang));
         view! { <th scope="col">{text}</th> }.into_any()
@@ -153,7 +153,7 @@ fn table(page: Page, lesson: &GradedLesson, lang: Lang) -> AnyView {
         let cells = match &row.grades {
             Ok(grades) => {
                 let total = format!("{}%", row.percent().unwrap_or(0));
-                let cells: Vec<AnyView> = grades.iter().map(|it| cell(page, it, lang)).collect();
+                let cells: Vec<AnyView> = grades.iter().map(|it| cell(cx, it, lang)).collect();
                 view! { {cells}<td>{total}</td> }.into_any()
             }
             Err(error) => {
@@ -164,8 +164,8 @@ fn table(page: Page, lesson: &GradedLesson, lang: Lang) -> AnyView {
         let name = if row.learner.is_empty() { texts::NO_NAME[lang] } else { &row.learner };
         view! { <tr><th scope="row">{name.to_owned()}<small>{row.source.clone()}</small></th>{cells}{form_cells}</tr> }
     };
-    let rows = page.teaching.hand_ins.with(|submissions| {
-        page.teaching.rows.with(|rows| rows.iter().zip(submissions).map(row).collect_view())
+    let rows = cx.teaching.hand_ins.with(|submissions| {
+        cx.teaching.rows.with(|rows| rows.iter().zip(submissions).map(row).collect_view())
     });
     view! {
         <div class="teaching__scroll" tabindex="0" role="region" aria-labelledby="dialog-title">
@@ -180,7 +180,7 @@ fn form_text(text: String) -> AnyView {
     view! { <div class="teaching__form-text">{text}</div> }.into_any()
 }
 
-fn cell(page: Page, grade: &Grade, lang: Lang) -> AnyView {
+fn cell(cx: TeachingContext, grade: &Grade, lang: Lang) -> AnyView {
     let text = texts::grade(grade, lang);
     let class = match grade.state {
         TaskState::NotReached => return view! { <td>{text}</td> }.into_any(),
@@ -189,6 +189,6 @@ fn cell(page: Page, grade: &Grade, lang: Lang) -> AnyView {
         TaskState::Unsolved | TaskState::Shown => "teaching__grade",
     };
     let attempt = grade.attempt.clone();
-    let open = move |_| open_attempt(page, attempt.clone());
+    let open = move |_| open_attempt(cx, attempt.clone());
     view! { <td><button type="button" class=class on:click=open>{text}</button></td> }.into_any()
 }

@@ -19,7 +19,7 @@ fn set_image() -> Dialog {
 async fn open(dialog: Dialog) -> Fixture {
     let fixture = Fixture::new(|_| view! { <Dialogs/> }.into_any());
     fixture.show().await;
-    fixture.page.dialog.set(Some(dialog));
+    fixture.cx.dialog.set(Some(dialog));
     settle().await;
     assert!(has("dialog:modal"));
     fixture
@@ -44,7 +44,7 @@ async fn a_dialog_that_closes_during_an_edit_does_nothing_and_returns_the_focus(
         // A click on the backdrop targets the dialog itself.
         |_| find::<HtmlElement>("dialog").click(),
         |_| find::<HtmlElement>(".dialog__head button").click(),
-        |fixture| fixture.page.dialog.set(None),
+        |fixture| fixture.cx.dialog.set(None),
     ];
     for close in ways {
         let fixture = open(set_image()).await;
@@ -63,9 +63,9 @@ async fn a_dialog_that_closes_during_an_edit_does_nothing_and_returns_the_focus(
 async fn a_closing_dialog_leaves_its_successor_open() {
     let fixture = open(set_image()).await;
     type_into(FIELD, "nginx:1.28");
-    fixture.page.dialog.set(Some(Dialog::Help));
+    fixture.cx.dialog.set(Some(Dialog::Help));
     settle().await;
     settle().await;
     assert!(has("dialog:modal"));
-    assert!(fixture.page.dialog.get_untracked() == Some(Dialog::Help));
+    assert!(fixture.cx.dialog.get_untracked() == Some(Dialog::Help));
 }

@@ -32,7 +32,7 @@ async fn replicas() -> Fixture {
         containers: Vec::new(),
         targets: Vec::new(),
     };
-    fixture.page.store.apply(Change::Picture(PictureChange::Object(deployment)));
+    fixture.cx.store.apply(Change::Picture(PictureChange::Object(deployment)));
     fixture.show().await;
     fixture
 }

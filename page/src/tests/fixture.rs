@@ -11,6 +11,7 @@ use leptos::prelude::*;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{Event, HtmlElement, HtmlInputElement};
 
+use crate::context::{Context, feature_context};
 use crate::page::Page;
 use crate::{dom, url};
 use orrery_view::library::Library;
@@ -23,9 +24,15 @@ thread_local! {
     static MOUNTED: RefCell<Option<Box<dyn Any>>> = const { RefCell::new(None) };
 }
 
+feature_context! {
+    TestContext {
+        engine: crate::engine::Engine,
+    }
+}
+
 /// A mounted component. Dropping it fails the test if a handler has panicked.
 pub struct Fixture {
-    pub page: Page,
+    pub cx: Context,
     is_shown: RwSignal<bool>,
     /// A panic in a handler is an uncaught error of the window, and would not fail the test.
     errors: Rc<RefCell<Vec<String>>>,
@@ -33,7 +40,7 @@ pub struct Fixture {
 
 impl Fixture {
     /// Prepares a component, which `show` puts into the document.
-    pub fn new(component: impl Fn(Page) -> AnyView + Send + Sync + 'static) -> Self {
+    pub fn new(component: impl Fn(Context) -> AnyView + Send + Sync + 'static) -> Self {
         drop(MOUNTED.take());
         let errors = Rc::new(RefCell::new(Vec::new()));
         let state = Rc::new(RefCell::new(None));
@@ -44,18 +51,17 @@ impl Fixture {
                 let message = dom::get(&event, "message").as_string();
                 seen.borrow_mut().push(message.unwrap_or_default());
             });
-            let page = Page::new(&url::read(), 1, Library::default());
-            provide_context(page);
+            let cx = Page::provide(&url::read(), 1, &Library::default());
             let is_shown = RwSignal::new(false);
-            created.replace(Some((page, is_shown)));
+            created.replace(Some((cx, is_shown)));
             view! {
                 <button id=OPENER>"Open"</button>
-                {move || is_shown.get().then(|| untrack(|| component(page)))}
+                {move || is_shown.get().then(|| untrack(|| component(cx)))}
             }
         });
-        let (page, is_shown) = state.take().unwrap();
+        let (cx, is_shown) = state.take().unwrap();
         MOUNTED.set(Some(Box::new(mounted)));
-        Self { page, is_shown, errors }
+        Self { cx, is_shown, errors }
     }
 
     pub async fn show(&self) {
@@ -72,7 +78,7 @@ impl Fixture {
 
     /// Returns the command lines that the component has sent.
     pub fn commands(&self) -> Vec<String> {
-        self.page.engine.with_relay(|relay| relay.queued_lines())
+        self.cx.to::<TestContext>().engine.with_relay(|relay| relay.queued_lines())
     }
 }
 

@@ -10,10 +10,10 @@ use orrery_ui_model::intent::Intent;
 
 /// Returns items that each run their own label as a command.
 fn items(fixture: &Fixture, count: usize) -> Vec<Group> {
-    let page = fixture.page;
+    let cx = fixture.cx;
     let item = |number| {
         let label = format!("echo {number}");
-        Item::new(&label.clone(), move || page.send(Intent::Run(label.clone())))
+        Item::new(&label.clone(), move || cx.send(Intent::Run(label.clone())))
     };
     vec![Group::new("", (1..=count).map(item).collect())]
 }
@@ -21,7 +21,7 @@ fn items(fixture: &Fixture, count: usize) -> Vec<Group> {
 async fn open(count: usize) -> Fixture {
     let fixture = Fixture::new(|_| view! { <MenuHost/> }.into_any());
     fixture.show().await;
-    fixture.page.menu.open_at(OPENER, "Actions".into(), items(&fixture, count));
+    fixture.cx.menu.open_at(OPENER, "Actions".into(), items(&fixture, count));
     settle().await;
     fixture
 }
@@ -52,7 +52,7 @@ async fn a_menu_that_closes_during_a_search_chooses_nothing() {
     let ways: [fn(&Fixture); 3] = [
         |_| press("Escape"),
         |_| fire(&document().body().unwrap(), "pointerdown"),
-        |fixture| fixture.page.menu.close(),
+        |fixture| fixture.cx.menu.close(),
     ];
     for close in ways {
         let fixture = open(30).await;
@@ -69,7 +69,7 @@ async fn a_menu_outlives_what_opened_it() {
     let fixture = open(1).await;
     let pod = Owner::new();
     let groups = pod.with(|| items(&fixture, 2));
-    fixture.page.menu.open_at(OPENER, "Pod".into(), groups);
+    fixture.cx.menu.open_at(OPENER, "Pod".into(), groups);
     pod.cleanup();
     settle().await;
     find::<HtmlElement>(&format!("#{OPENER}")).remove();
@@ -81,10 +81,10 @@ async fn a_menu_outlives_what_opened_it() {
 #[wasm_bindgen_test]
 async fn a_menu_can_close_before_its_first_frame() {
     let fixture = open(1).await;
-    fixture.page.menu.open_at(OPENER, "Nodes".into(), items(&fixture, 30));
+    fixture.cx.menu.open_at(OPENER, "Nodes".into(), items(&fixture, 30));
     leptos::task::tick().await;
     assert!(has(".menu__search"));
-    fixture.page.menu.close();
+    fixture.cx.menu.close();
     settle().await;
     assert!(!has(".menu"));
 }

@@ -2,8 +2,10 @@
 
 use leptos::prelude::*;
 
+use super::TimeBarContext;
+use crate::context::context;
 use crate::derived::memo;
-use crate::page::{Centre, page};
+use crate::page::Centre;
 use crate::text::StateIcon;
 use crate::traffic::show_failure;
 use orrery_i18n::traffic;
@@ -19,15 +21,15 @@ fn left(x: f64) -> String {
 
 #[component]
 pub fn Marks(scale: Memo<Scale>) -> impl IntoView {
-    let page = page();
+    let cx: TimeBarContext = context();
     let shown = memo(move || {
-        let mut all = page.store.lanes.with(|lanes| marks(lanes, &scale.get(), page.lang.get()));
-        let has_control_plane = page.store.focus.with(|it| it.shows(Part::ControlPlane));
-        if !has_control_plane && page.centre.get() != Centre::Raft {
+        let mut all = cx.store.lanes.with(|lanes| marks(lanes, &scale.get(), cx.lang.get()));
+        let has_control_plane = cx.store.focus.with(|it| it.shows(Part::ControlPlane));
+        if !has_control_plane && cx.centre.get() != Centre::Raft {
             all.retain(|mark| !matches!(mark.kind, MarkerKind::Leader | MarkerKind::Trouble));
         }
         // The labels would name the commands that set a lesson or a challenge up.
-        if page.store.interactive.with(Option::is_some) {
+        if cx.store.interactive.with(Option::is_some) {
             all.iter_mut().for_each(|mark| mark.label = None);
         }
         all
@@ -40,9 +42,9 @@ pub fn Marks(scale: Memo<Scale>) -> impl IntoView {
     };
     let short = memo(move || {
         let is_wanted =
-            page.centre.get() != Centre::Raft && page.store.interactive.with(Option::is_none);
-        let lanes = page.store.lanes.get();
-        let find = || shortages(&lanes, &scale.get(), &shown.get(), page.lang.get());
+            cx.centre.get() != Centre::Raft && cx.store.interactive.with(Option::is_none);
+        let lanes = cx.store.lanes.get();
+        let find = || shortages(&lanes, &scale.get(), &shown.get(), cx.lang.get());
         is_wanted.then(find).unwrap_or_default()
     });
     let shortage = |Shortage { from, to, is_over, label }: Shortage| {
@@ -61,8 +63,8 @@ pub fn Marks(scale: Memo<Scale>) -> impl IntoView {
 /// A button for each group of failed requests, which explains the first of them.
 #[component]
 pub fn Failures(scale: Memo<Scale>) -> impl IntoView {
-    let page = page();
-    let all = memo(move || page.store.lanes.with(|it| it.requests.marks(&scale.get())));
+    let cx: TimeBarContext = context();
+    let all = memo(move || cx.store.lanes.with(|it| it.requests.marks(&scale.get())));
     let firsts = move || all.with(|all| all.iter().map(|it| it.first).collect::<Vec<u64>>());
     let button = move |first: u64| {
         let mark = memo(move || all.with(|all| all.iter().find(|it| it.first == first).copied()));
@@ -71,11 +73,11 @@ pub fn Failures(scale: Memo<Scale>) -> impl IntoView {
                 type="button"
                 class="scrubber__failure"
                 style=move || left(mark.get().map_or(0.0, |it| it.x))
-                on:click=move |_| show_failure(page, first)
+                on:click=move |_| show_failure(cx.to(), first)
             >
                 <StateIcon state=PodDisplayState::Failed/>
                 {move || mark.get().map(|it| count(it.count))}
-                <span class="unseen">" "{move || traffic::FAILED[page.lang.get()]}</span>
+                <span class="unseen">" "{move || traffic::FAILED[cx.lang.get()]}</span>
             </button>
         }
     };

@@ -2,8 +2,9 @@
 
 use leptos::prelude::*;
 
+use super::TimeBarContext;
 use crate::derived::memo;
-use crate::page::{Centre, Page};
+use crate::page::Centre;
 use crate::story;
 use crate::widgets::menu::{Group, Item};
 use orrery_i18n::{Lang, caption as texts, timebar};
@@ -12,57 +13,57 @@ use orrery_view::clock::{SeekTo, Speed, StepSize};
 use orrery_view::timebar::Window;
 
 /// Returns the items of the menu that the element with the `id` `opener` opens.
-pub fn menu_groups(page: Page, opener: &'static str) -> Vec<Group> {
-    let lang = page.lang.get();
+pub fn menu_groups(cx: TimeBarContext, opener: &'static str) -> Vec<Group> {
+    let lang = cx.lang.get();
     let mut items = Vec::new();
-    if page.mode.has_story() {
-        items.push(Item::new(texts::ALL_STEPS[lang], move || story::show_all_steps(page)));
+    if cx.mode.has_story() {
+        items.push(Item::new(texts::ALL_STEPS[lang], move || story::show_all_steps(cx.to())));
     }
-    items.push(Item::submenu(page, timebar::STEP_BY[lang], opener, move || {
-        untrack(|| step_sizes(page))
+    items.push(Item::submenu(*cx, timebar::STEP_BY[lang], opener, move || {
+        untrack(|| step_sizes(cx))
     }));
-    items.push(Item::submenu(page, timebar::SPEED[lang], opener, move || untrack(|| speeds(page))));
-    items.push(Item::new(timebar::TO_START[lang], move || page.send(Intent::Seek(SeekTo::Start))));
-    if page.store.clock.with(|clock| clock.is_rewound()) {
+    items.push(Item::submenu(*cx, timebar::SPEED[lang], opener, move || untrack(|| speeds(cx))));
+    items.push(Item::new(timebar::TO_START[lang], move || cx.send(Intent::Seek(SeekTo::Start))));
+    if cx.store.clock.with(|clock| clock.is_rewound()) {
         items.push(Item::new(timebar::BACK_TO_NOW[lang], move || {
-            page.send(Intent::Seek(SeekTo::Now))
+            cx.send(Intent::Seek(SeekTo::Now))
         }));
     }
-    items.push(Item::new(texts::ZOOM_IN[lang], move || zoom_in(page)));
-    if page.timebar.window.get() != Window::All {
-        items.push(Item::new(texts::ZOOM_OUT[lang], move || page.timebar.window.set(Window::All)));
+    items.push(Item::new(texts::ZOOM_IN[lang], move || zoom_in(cx)));
+    if cx.timebar.window.get() != Window::All {
+        items.push(Item::new(texts::ZOOM_OUT[lang], move || cx.timebar.window.set(Window::All)));
     }
     vec![Group::new(timebar::TIME_BAR[lang], items)]
 }
 
 /// Shows a quarter of the scrubber's range, around the playhead.
-fn zoom_in(page: Page) {
-    let extent = page.store.lanes.with_untracked(|lanes| lanes.extent());
-    let now = page.store.clock.with_untracked(|clock| clock.time);
-    page.timebar.window.update(|it| *it = it.zoomed(true, now, extent).zoomed(true, now, extent));
+fn zoom_in(cx: TimeBarContext) {
+    let extent = cx.store.lanes.with_untracked(|lanes| lanes.extent());
+    let now = cx.store.clock.with_untracked(|clock| clock.time);
+    cx.timebar.window.update(|it| *it = it.zoomed(true, now, extent).zoomed(true, now, extent));
 }
 
-pub(super) fn speeds(page: Page) -> Vec<Group> {
-    let current = page.store.clock.with(|clock| clock.speed);
+pub(super) fn speeds(cx: TimeBarContext) -> Vec<Group> {
+    let current = cx.store.clock.with(|clock| clock.speed);
     let item = |speed: Speed| Item {
         checked: speed == current,
-        ..Item::new(&speed.to_string(), move || page.send(Intent::SetSpeed(speed)))
+        ..Item::new(&speed.to_string(), move || cx.send(Intent::SetSpeed(speed)))
     };
-    vec![Group::new(timebar::SPEED[page.lang.get()], Speed::STOPS.map(item).into())]
+    vec![Group::new(timebar::SPEED[cx.lang.get()], Speed::STOPS.map(item).into())]
 }
 
-fn step_sizes(page: Page) -> Vec<Group> {
-    let lang = page.lang.get();
-    let current = page.store.clock.with(|clock| clock.grain);
+fn step_sizes(cx: TimeBarContext) -> Vec<Group> {
+    let lang = cx.lang.get();
+    let current = cx.store.clock.with(|clock| clock.grain);
     let item = |&size: &StepSize| {
         let (name, hint) = describe(size, lang);
         Item {
             checked: size == current,
             detail: hint.to_owned(),
-            ..Item::new(name, move || page.send(Intent::SetGrain(size)))
+            ..Item::new(name, move || cx.send(Intent::SetGrain(size)))
         }
     };
-    vec![Group::new(timebar::STEP_BY[lang], offered(page).iter().map(item).collect())]
+    vec![Group::new(timebar::STEP_BY[lang], offered(cx).iter().map(item).collect())]
 }
 
 fn describe(size: StepSize, lang: Lang) -> (&'static str, &'static str) {
@@ -80,8 +81,8 @@ fn describe(size: StepSize, lang: Lang) -> (&'static str, &'static str) {
     }
 }
 
-fn offered(page: Page) -> &'static [StepSize] {
-    match (page.centre.get(), page.mode.get().steps.is_some()) {
+fn offered(cx: TimeBarContext) -> &'static [StepSize] {
+    match (cx.centre.get(), cx.mode.get().steps.is_some()) {
         (Centre::Raft, true) => &StepSize::RAFT_WALKTHROUGH,
         (Centre::Raft, false) => &StepSize::RAFT,
         (_, true) => &StepSize::WALKTHROUGH,
@@ -90,11 +91,11 @@ fn offered(page: Page) -> &'static [StepSize] {
 }
 
 /// Returns to steps by message when the view no longer has the chosen size.
-pub(super) fn keep_step_size_offered(page: Page) {
-    let offered = memo(move || offered(page));
+pub(super) fn keep_step_size_offered(cx: TimeBarContext) {
+    let offered = memo(move || offered(cx));
     Effect::new(move || {
-        if !offered.get().contains(&page.store.clock.with_untracked(|clock| clock.grain)) {
-            page.send(Intent::SetGrain(StepSize::Message));
+        if !offered.get().contains(&cx.store.clock.with_untracked(|clock| clock.grain)) {
+            cx.send(Intent::SetGrain(StepSize::Message));
         }
     });
 }

@@ -14,13 +14,20 @@ use leptos::prelude::*;
 pub use menu::menu_groups;
 pub use transport::{PLAY_BUTTON, play_button};
 
+use crate::context::{context, feature_context};
 use crate::derived::{distinct, memo};
-use crate::page::{Page, page};
 use crate::text::t;
 use orrery_i18n::timebar;
 use orrery_ui_model::mode::Steps;
 use orrery_view::clock::StepSize;
 use orrery_view::timebar::{MarkerKind, Window};
+
+feature_context! {
+    TimeBarContext {
+        timebar: TimeBarState,
+        engine: crate::engine::Engine,
+    }
+}
 
 #[derive(Clone, Copy, Default)]
 pub struct TimeBarState {
@@ -32,10 +39,10 @@ pub struct TimeBarState {
 
 #[component]
 pub fn TimeBar() -> impl IntoView {
-    let page = page();
-    let store = page.store;
-    let start = start_time(page);
-    menu::keep_step_size_offered(page);
+    let cx: TimeBarContext = context();
+    let store = cx.store;
+    let start = start_time(cx);
+    menu::keep_step_size_offered(cx);
     let by_steps = memo(move || {
         let is_by_steps = store.clock.with(|clock| clock.grain == StepSize::Walkthrough);
         store.mode.get().steps.is_some_and(|steps| steps == Steps::Records || is_by_steps)
@@ -66,16 +73,16 @@ pub fn TimeBar() -> impl IntoView {
 
 /// Returns the time at which the scrubber begins. It leaves out the cluster's boot, until the user
 /// goes back there.
-fn start_time(page: Page) -> ReadSignal<Duration> {
+fn start_time(cx: TimeBarContext) -> ReadSignal<Duration> {
     let earliest = StoredValue::new(Duration::MAX);
     distinct(move || {
-        let clock = page.store.clock.get();
+        let clock = cx.store.clock.get();
         if clock.booting {
             earliest.set_value(Duration::MAX);
         } else if clock.seeking_percent.is_none() {
             earliest.set_value(earliest.get_value().min(clock.time));
         }
-        let lanes = page.store.lanes.get();
+        let lanes = cx.store.lanes.get();
         let first = lanes.markers.iter().find(|marker| marker.kind <= MarkerKind::Fault);
         first.map_or(clock.time_end, |marker| marker.at).min(earliest.get_value())
     })

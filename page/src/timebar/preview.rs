@@ -2,7 +2,8 @@
 
 use leptos::prelude::*;
 
-use crate::page::page;
+use super::TimeBarContext;
+use crate::context::context;
 use crate::text::PlainText;
 use orrery_i18n::{story, timebar};
 use orrery_view::format::instant;
@@ -18,14 +19,14 @@ pub fn Preview(
     at_px: RwSignal<Option<f64>>,
     scale: Memo<Scale>,
 ) -> impl IntoView {
-    let page = page();
+    let cx: TimeBarContext = context();
     move || {
         let x = at_px.get()?;
         let scale = scale.get();
-        let lang = page.lang.get();
+        let lang = cx.lang.get();
         let time = scale.time(x);
         let near = scale.span(x, 16.0) / 2;
-        let lanes = page.store.lanes.get();
+        let lanes = cx.store.lanes.get();
         let preview = lanes.preview(time, near);
         let term = preview.term.map(|band| match &band.leader {
             Some(leader) => timebar::term_of(band.term, leader).plain(lang),

@@ -6,10 +6,11 @@ use leptos::html;
 use leptos::prelude::*;
 use web_sys::{KeyboardEvent, PointerEvent};
 
+use super::TimeBarContext;
+use crate::context::context;
 use crate::derived::memo;
 use crate::dom;
 use crate::keys::press;
-use crate::page::{Page, page};
 use crate::store::set_if_changed;
 use crate::text::t;
 use orrery_i18n::timebar;
@@ -28,10 +29,10 @@ const RANGE_MIN: Duration = Duration::from_secs(10);
 /// The timeline slider: one tab stop, video player keys and a preview on hover.
 #[component]
 pub fn Scrubber(start: ReadSignal<Duration>) -> impl IntoView {
-    let page = page();
-    let lanes = page.store.lanes;
+    let cx: TimeBarContext = context();
+    let lanes = cx.store.lanes;
     let node: NodeRef<html::Div> = NodeRef::new();
-    let scale = scale(page, node, start);
+    let scale = scale(cx, node, start);
     // The pointer's position, in pixels.
     let hover = RwSignal::new(None::<f64>);
     let x_of = move |event: &PointerEvent| {
@@ -41,33 +42,33 @@ pub fn Scrubber(start: ReadSignal<Duration>) -> impl IntoView {
     };
     let seek = move |event: &PointerEvent| {
         let time = scale.get_untracked().time(x_of(event));
-        page.send(Intent::Seek(SeekTo::Time(time)));
+        cx.send(Intent::Seek(SeekTo::Time(time)));
     };
     let on_down = move |event: PointerEvent| {
         if event.button() != 0 {
             return;
         }
         dom::begin_drag(&event);
-        page.timebar.scrubbing.set(true);
-        page.send(Intent::Pause);
+        cx.timebar.scrubbing.set(true);
+        cx.send(Intent::Pause);
         seek(&event);
     };
     let on_move = move |event: PointerEvent| {
         hover.set((event.pointer_type() != "touch").then(|| x_of(&event)));
-        if page.timebar.scrubbing.get_untracked() {
+        if cx.timebar.scrubbing.get_untracked() {
             seek(&event);
         }
     };
-    let release = move |_: PointerEvent| page.timebar.scrubbing.set(false);
-    let on_key = move |event: KeyboardEvent| press(page, Area::Timeline, &event, |_| {});
-    let clock = page.store.clock;
+    let release = move |_: PointerEvent| cx.timebar.scrubbing.set(false);
+    let on_key = move |event: KeyboardEvent| press(cx.to(), Area::Timeline, &event, |_| {});
+    let clock = cx.store.clock;
     let value = move || {
         let (position, time) = clock.with(|clock| (clock.position, clock.time));
         let leader = lanes.with(|lanes| {
             let preview = lanes.preview(time, Duration::ZERO);
             preview.term.and_then(|band| band.leader.clone())
         });
-        timebar::timeline_value(position, &instant(time), leader.as_deref()).plain(page.lang.get())
+        timebar::timeline_value(position, &instant(time), leader.as_deref()).plain(cx.lang.get())
     };
     let head = memo(move || {
         let scale = scale.get();
@@ -103,22 +104,19 @@ pub fn Scrubber(start: ReadSignal<Duration>) -> impl IntoView {
 }
 
 /// Returns the mapping from time to the pixels of `node`, which keeps the playhead in view.
-fn scale(page: Page, node: NodeRef<html::Div>, start: ReadSignal<Duration>) -> Memo<Scale> {
-    let lanes = page.store.lanes;
+fn scale(cx: TimeBarContext, node: NodeRef<html::Div>, start: ReadSignal<Duration>) -> Memo<Scale> {
+    let lanes = cx.store.lanes;
     let width = RwSignal::new(700.0);
     dom::on_resize(node, move |new, _| _ = width.try_set(new));
     Effect::new(move || {
-        let now = page.store.clock.with(|clock| clock.time);
+        let now = cx.store.clock.with(|clock| clock.time);
         let extent = lanes.with_untracked(|lanes| lanes.extent());
-        set_if_changed(
-            page.timebar.window,
-            page.timebar.window.get_untracked().following(now, extent),
-        );
+        set_if_changed(cx.timebar.window, cx.timebar.window.get_untracked().following(now, extent));
     });
     memo(move || {
         let end = lanes.with(|lanes| lanes.end);
         let (_, range) = Window::All.bounds(end.saturating_sub(start.get()).max(RANGE_MIN));
-        let window = match page.timebar.window.get() {
+        let window = match cx.timebar.window.get() {
             Window::All => Window::Span(start.get(), start.get() + range),
             zoomed => zoomed,
         };

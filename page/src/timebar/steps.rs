@@ -4,10 +4,11 @@ use leptos::prelude::*;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, KeyboardEvent};
 
+use super::TimeBarContext;
+use crate::context::context;
 use crate::derived::memo;
 use crate::dom;
 use crate::keys::press;
-use crate::page::{Page, page};
 use crate::story::{current, with_steps};
 use crate::text::t;
 use orrery_i18n::{story, timebar};
@@ -20,9 +21,9 @@ use orrery_view::walkthrough::Step;
 /// The segments. They are one tab stop; the arrow keys move between steps.
 #[component]
 pub fn Steps() -> impl IntoView {
-    let page = page();
-    let now = current(page.store);
-    let count = memo(move || with_steps(page.store, |steps| steps.len()));
+    let cx: TimeBarContext = context();
+    let now = current(cx.store);
+    let count = memo(move || with_steps(cx.store, |steps| steps.len()));
     let on_key = move |event: KeyboardEvent| {
         let last = count.get_untracked().saturating_sub(1);
         let here = focused(&event).unwrap_or(0);
@@ -32,11 +33,11 @@ pub fn Steps() -> impl IntoView {
             "ArrowRight" => (here + 1).min(last),
             "Home" => 0,
             "End" => last,
-            _ => return press(page, Area::Bench, &event, |_| ()),
+            _ => return press(cx.to(), Area::Bench, &event, |_| ()),
         };
         event.prevent_default();
         event.stop_propagation();
-        seek_to_step(page, to);
+        seek_to_step(cx, to);
         dom::focus(&dom_id(to));
     };
     view! {
@@ -60,8 +61,8 @@ fn focused(event: &KeyboardEvent) -> Option<usize> {
     element.id().strip_prefix("step-")?.parse().ok()
 }
 
-fn seek_to_step(page: Page, step: usize) {
-    page.send(Intent::Seek(SeekTo::Step(step)));
+fn seek_to_step(cx: TimeBarContext, step: usize) {
+    cx.send(Intent::Seek(SeekTo::Step(step)));
 }
 
 #[component]
@@ -71,13 +72,12 @@ fn Segment(
     /// The current step's index.
     now: Memo<Option<usize>>,
 ) -> impl IntoView {
-    let page = page();
+    let cx: TimeBarContext = context();
     // A step's content can grow after it first appears.
-    let step = memo(move || with_steps(page.store, |steps| steps.get(number).cloned()));
+    let step = memo(move || with_steps(cx.store, |steps| steps.get(number).cloned()));
     let is_failure = move || step.with(|it| it.as_ref().is_some_and(Step::is_failure));
-    let label = move || step.get().map(|step| story::step_short(&step.content, page.lang.get()));
-    let sentence =
-        move || step.get().map(|step| plain(&story::step(&step.content, page.lang.get())));
+    let label = move || step.get().map(|step| story::step_short(&step.content, cx.lang.get()));
+    let sentence = move || step.get().map(|step| plain(&story::step(&step.content, cx.lang.get())));
     let is_now = memo(move || now.get() == Some(number));
     let is_later = move || now.get().is_none_or(|now| now < number);
     let is_tab_stop = move || now.get().unwrap_or(0) == number;
@@ -93,7 +93,7 @@ fn Segment(
                 tabindex=move || if is_tab_stop() { "0" } else { "-1" }
                 aria-current=move || is_now.get().then_some("step")
                 data-tip=sentence
-                on:click=move |_| seek_to_step(page, number)
+                on:click=move |_| seek_to_step(cx, number)
             >
                 <span class="steps__word">{label}</span>
                 <span class="unseen">": "{sentence}</span>

@@ -4,9 +4,11 @@ use std::time::Duration;
 
 use leptos::prelude::*;
 
+use super::TimeBarContext;
+use crate::context::context;
 use crate::derived::{distinct, memo};
 use crate::icons::Icon;
-use crate::page::{Centre, page};
+use crate::page::Centre;
 use crate::text::{label, t};
 use crate::widgets::menu::MenuButton;
 use crate::widgets::{Button, IconButton};
@@ -22,17 +24,17 @@ pub const PLAY_BUTTON: &str = "time-play";
 /// Back, play and next. Where stepping is the main thing to do, the last is the primary button.
 #[component]
 pub fn Buttons() -> impl IntoView {
-    let page = page();
-    let store = page.store;
+    let cx: TimeBarContext = context();
+    let store = cx.store;
     let at_start = distinct(move || store.clock.with(|clock| clock.position == 0));
     let step = move |back: bool| {
         let grain = store.clock.with_untracked(|clock| clock.grain);
-        page.send(Intent::Step { grain, back });
+        cx.send(Intent::Step { grain, back });
     };
     let is_primary = memo(move || {
-        store.mode.has_story() || page.centre.get() == Centre::Raft && !store.mode.has_lesson()
+        store.mode.has_story() || cx.centre.get() == Centre::Raft && !store.mode.has_lesson()
     });
-    let next_label = move || (!is_primary.get()).then(|| timebar::STEP_FORWARD[page.lang.get()]);
+    let next_label = move || (!is_primary.get()).then(|| timebar::STEP_FORWARD[cx.lang.get()]);
     view! {
         <IconButton
             id="time-back" icon="step-back" key=","
@@ -50,7 +52,7 @@ pub fn Buttons() -> impl IntoView {
             data-key="."
             on:click=move |_| step(false)
         >
-            {move || is_primary.get().then(|| panels::STEP_NEXT[page.lang.get()])}
+            {move || is_primary.get().then(|| panels::STEP_NEXT[cx.lang.get()])}
             <Icon name="step-forward"/>
         </button>
     }
@@ -58,10 +60,10 @@ pub fn Buttons() -> impl IntoView {
 
 /// Renders a button that plays and pauses.
 pub fn play_button(id: &'static str, class: &'static str) -> AnyView {
-    let page = page();
-    let playing = page.store.playing;
+    let cx: TimeBarContext = context();
+    let playing = cx.store.playing;
     let play_label = Signal::derive(move || {
-        let lang = page.lang.get();
+        let lang = cx.lang.get();
         if playing.get() { timebar::PAUSE[lang] } else { timebar::PLAY[lang] }.to_string()
     });
     view! {
@@ -70,7 +72,7 @@ pub fn play_button(id: &'static str, class: &'static str) -> AnyView {
             icon=Signal::derive(move || if playing.get() { "pause" } else { "play" })
             label=play_label
             on_click=move |_| {
-                page.send(if playing.get_untracked() { Intent::Pause } else { Intent::Play });
+                cx.send(if playing.get_untracked() { Intent::Pause } else { Intent::Play });
             }
         />
     }
@@ -80,12 +82,12 @@ pub fn play_button(id: &'static str, class: &'static str) -> AnyView {
 /// The button that leaves a story or a trace.
 #[component]
 pub fn Skip() -> impl IntoView {
-    let page = page();
+    let cx: TimeBarContext = context();
     let skip = move |_| {
         dom::focus(PLAY_BUTTON);
-        match page.mode.is_replaying() {
-            true => story::end(page),
-            false => page.send(Intent::Select(None)),
+        match cx.mode.is_replaying() {
+            true => story::end(cx.to()),
+            false => cx.send(Intent::Select(None)),
         }
     };
     view! { <Button id="story-skip" on_click=skip>{t(&texts::SKIP)}</Button> }
@@ -94,16 +96,16 @@ pub fn Skip() -> impl IntoView {
 /// The speed, which opens a menu of speeds. It says so if this device cannot reach a high one.
 #[component]
 pub fn SpeedButton() -> impl IntoView {
-    let page = page();
-    let speed = distinct(move || page.store.clock.with(|clock| clock.speed));
+    let cx: TimeBarContext = context();
+    let speed = distinct(move || cx.store.clock.with(|clock| clock.speed));
     let reached = memo(move || {
         let reached =
-            page.engine.actual_speed.get().filter(|_| speed.get() > Speed::REAL)?.to_string();
+            cx.engine.actual_speed.get().filter(|_| speed.get() > Speed::REAL)?.to_string();
         (reached != speed.get().to_string())
-            .then(|| timebar::speed_reached(&reached).plain(page.lang.get()))
+            .then(|| timebar::speed_reached(&reached).plain(cx.lang.get()))
     });
     view! {
-        <MenuButton id="time-speed" title=&timebar::SPEED groups=super::menu::speeds>
+        <MenuButton id="time-speed" title=&timebar::SPEED groups=|cx| super::menu::speeds(cx.to())>
             <span class="unseen">{t(&timebar::SPEED)}" "</span>
             {move || speed.get().to_string()}
         </MenuButton>
@@ -114,9 +116,9 @@ pub fn SpeedButton() -> impl IntoView {
 /// The cluster's age, from which every time on the page counts. It appears once time has moved.
 #[component]
 pub fn Clock(start: ReadSignal<Duration>) -> impl IntoView {
-    let page = page();
+    let cx: TimeBarContext = context();
     let text = memo(move || {
-        let clock = page.store.clock.get();
+        let clock = cx.store.clock.get();
         let seconds = clock.time.as_secs();
         match clock.seeking_percent {
             _ if clock.booting || clock.time_end <= start.get() => String::new(),
@@ -128,12 +130,12 @@ pub fn Clock(start: ReadSignal<Duration>) -> impl IntoView {
         }
     });
     let is_age = memo(move || {
-        let is_seeking = page.store.clock.with(|clock| clock.seeking_percent.is_some());
+        let is_seeking = cx.store.clock.with(|clock| clock.seeking_percent.is_some());
         !is_seeking && !text.with(String::is_empty)
     });
     view! {
         <span class="time-bar__age" title=t(&texts::AGE)>
-            <span>{move || is_age.get().then(|| texts::AGE_LABEL[page.lang.get()])}</span>
+            <span>{move || is_age.get().then(|| texts::AGE_LABEL[cx.lang.get()])}</span>
             <span class="time-bar__clock">{text}</span>
         </span>
     }

@@ -2,20 +2,20 @@
 
 use leptos::prelude::*;
 
-use crate::page::Page;
+use super::TrafficContext;
 use orrery_i18n::traffic as texts;
 use orrery_view::subject::ObjectId;
 use orrery_view::traffic::AutoscalerView;
 
 /// Renders an autoscaler's chip with a gauge, if it scales on the CPU of pods near the users.
-pub fn gauge(page: Page, id: &ObjectId) -> Option<AnyView> {
-    let (autoscaler, rate_max) = page.store.traffic.stream.with(|stream| {
+pub fn gauge(cx: TrafficContext, id: &ObjectId) -> Option<AnyView> {
+    let (autoscaler, rate_max) = cx.store.traffic.stream.with(|stream| {
         let stream = stream.as_ref()?;
         Some((stream.autoscalers.iter().find(|it| it.id == *id)?.clone(), stream.rate_max))
     })?;
     let AutoscalerView { id, load, target, unit, replicas, replicas_max, crossing_rate } =
         autoscaler;
-    let lang = page.lang.get();
+    let lang = cx.lang.get();
     let amount = |value: i64| format!("{value}{unit}");
     let measured = load.map_or(texts::NOT_MEASURED[lang].to_owned(), amount);
     let text =
@@ -34,7 +34,7 @@ pub fn gauge(page: Page, id: &ObjectId) -> Option<AnyView> {
             class="app-chip autoscaler"
             class:autoscaler--above=is_above
             data-tip=tip
-            on:click=move |_| page.select(id.clone().into())
+            on:click=move |_| cx.select(id.clone().into())
         >
             <b>"HPA"</b>
             <i class="autoscaler__gauge" style=fill></i>

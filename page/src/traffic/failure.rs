@@ -2,14 +2,16 @@
 
 use leptos::prelude::*;
 
+use super::TrafficContext;
 use super::diagram::diagram;
 use super::root_cause::{call_basis, root_cause};
 use super::waterfall::waterfall;
 use super::{FailureSteps, selected_failure};
+use crate::context::context;
 use crate::derived::memo;
 use crate::dom;
 use crate::inspector::close_button;
-use crate::page::{LayoutPanel, Page, page};
+use crate::page::LayoutPanel;
 use crate::panel::application::{self, overview_link};
 use crate::panel::blocks::prose;
 use crate::text::{StateIcon, t};
@@ -24,19 +26,19 @@ use orrery_view::traffic::failure::{FailureView, Repair, RepairAction};
 
 #[component]
 pub fn FailureDetails() -> impl IntoView {
-    let page = page();
-    let number = memo(move || selected_failure(page).unwrap_or(0));
+    let cx: TrafficContext = context();
+    let number = memo(move || selected_failure(cx).unwrap_or(0));
     let failure =
-        memo(move || page.store.traffic.failure.get().filter(|it| it.number == number.get()));
+        memo(move || cx.store.traffic.failure.get().filter(|it| it.number == number.get()));
     let title = move || {
-        let lang = page.lang.get();
+        let lang = cx.lang.get();
         let failure = failure.get();
         failure.map_or(texts::LANE_FAILURES[lang].to_owned(), |it| {
             texts::request_number(it.request).text(lang)
         })
     };
     let is_degraded = memo(move || number.get() == 0);
-    let is_rewound = memo(move || page.store.clock.with(|it| it.is_rewound()));
+    let is_rewound = memo(move || cx.store.clock.with(|it| it.is_rewound()));
     let address = move || failure.get().map(|it| it.address.clone());
     let facts = move || {
         let failure = failure.get()?;
@@ -45,12 +47,12 @@ pub fn FailureDetails() -> impl IntoView {
         Some(view! {
             <span class="with-look">
                 <StateIcon state=state/>
-                {page.lang.get().pick(&failure.symptom).clone()}
+                {cx.lang.get().pick(&failure.symptom).clone()}
             </span>
         })
     };
     let body = move || match failure.get() {
-        Some(failure) => explanation(page, &failure),
+        Some(failure) => explanation(cx, &failure),
         None => view! { <p class="failure__note">{t(&texts::FAILURE_PENDING)}</p> }.into_any(),
     };
     view! {
@@ -64,21 +66,21 @@ pub fn FailureDetails() -> impl IntoView {
                     <h2 class="inspector__name">{title}</h2>
                     {facts}
                     {move || (!is_degraded.get()).then(FailureSteps)}
-                    {close_button(page)}
+                    {close_button(cx.to())}
                 </div>
             </div>
             <div class="failure__body" tabindex="0" role="group" aria-label=title>{body}</div>
-            {move || buttons(page, &*failure.get()?, is_rewound.get())}
+            {move || buttons(cx, &*failure.get()?, is_rewound.get())}
         </div>
     }
 }
 
-fn explanation(page: Page, failure: &FailureView) -> AnyView {
-    let lang = page.lang.get();
+fn explanation(cx: TrafficContext, failure: &FailureView) -> AnyView {
+    let lang = cx.lang.get();
     let change = failure.assumed_of.clone().map(|object| {
         view! {
             " "
-            <button type="button" class="failure__link" on:click=move |_| page.select(object.clone().into())>
+            <button type="button" class="failure__link" on:click=move |_| cx.select(object.clone().into())>
                 {texts::CHANGE_ASSUMPTION[lang]}
             </button>
         }
@@ -98,7 +100,7 @@ fn explanation(page: Page, failure: &FailureView) -> AnyView {
     });
     let number = failure.number;
     let rewind = (number > 0).then(|| {
-        let seek = move |_| page.send(Intent::Seek(SeekTo::Failure(number)));
+        let seek = move |_| cx.send(Intent::Seek(SeekTo::Failure(number)));
         view! {
             <p class="failure__note">
                 <Button icon="step-back" on_click=seek>{inspector::GO_TO_MOMENT[lang]}</Button>
@@ -112,8 +114,8 @@ fn explanation(page: Page, failure: &FailureView) -> AnyView {
     view! {
         <p class="failure__cause" aria-live="polite">{prose(lang.pick(&failure.cause).as_str())}</p>
         {waterfall(&failure.hops, lang)}
-        {failure.root_cause.as_ref().map(|it| root_cause(page, it))}
-        {failure.calls.iter().map(|it| call_basis(page, it)).collect_view()}
+        {failure.root_cause.as_ref().map(|it| root_cause(cx, it))}
+        {failure.calls.iter().map(|it| call_basis(cx, it)).collect_view()}
         {timing_title}
         {failure.diagram.as_ref().map(|it| diagram(it, lang))}
         <p class="failure__note">{prose(lang.pick(&failure.assumption).as_str())}{change}</p>
@@ -124,48 +126,47 @@ fn explanation(page: Page, failure: &FailureView) -> AnyView {
     .into_any()
 }
 
-fn buttons(page: Page, failure: &FailureView, is_rewound: bool) -> Option<AnyView> {
+fn buttons(cx: TrafficContext, failure: &FailureView, is_rewound: bool) -> Option<AnyView> {
     let kind = |at: usize| if at == 0 { ButtonKind::Primary } else { ButtonKind::Plain };
     let mut buttons = Vec::new();
     if is_rewound && !failure.repairs.is_empty() {
         // A repair in the past would start a branch.
-        let seek = move |_| page.send(Intent::Seek(SeekTo::Now));
+        let seek = move |_| cx.send(Intent::Seek(SeekTo::Now));
         buttons
             .push(view! { <Button on_click=seek>{t(&timebar::BACK_TO_NOW)}</Button> }.into_any());
     }
     for repair in failure.repairs.iter().filter(|_| !is_rewound) {
-        buttons.push(repair_button(page, repair, kind(buttons.len())));
+        buttons.push(repair_button(cx, repair, kind(buttons.len())));
     }
-    buttons.extend(replay_button(page, failure, kind(buttons.len())));
+    buttons.extend(replay_button(cx, failure, kind(buttons.len())));
     (!buttons.is_empty()).then(|| view! { <div class="failure__foot">{buttons}</div> }.into_any())
 }
 
 /// Renders a button that makes a repair, and plays on.
-fn repair_button(page: Page, repair: &Repair, kind: ButtonKind) -> AnyView {
-    let label = page.lang.get().pick(&repair.label).clone();
+fn repair_button(cx: TrafficContext, repair: &Repair, kind: ButtonKind) -> AnyView {
+    let label = cx.lang.get().pick(&repair.label).clone();
     let intent = match repair.action.clone() {
         RepairAction::Run(line) => Intent::Run(line),
         RepairAction::Restore(fault) => Intent::Fault(fault),
     };
     let press = move |_| {
-        page.act(MenuAction::Send(intent.clone()));
-        page.send(Intent::Play);
-        page.send(Intent::Select(None));
-        page.layout.panel.set(LayoutPanel::Centre);
+        cx.act(MenuAction::Send(intent.clone()));
+        cx.send(Intent::Play);
+        cx.send(Intent::Select(None));
+        cx.layout.panel.set(LayoutPanel::Centre);
         dom::focus_soon("centre");
     };
     view! { <Button kind=kind on_click=press>{label}</Button> }.into_any()
 }
 
-fn replay_button(page: Page, failure: &FailureView, kind: ButtonKind) -> Option<AnyView> {
-    let action = page.lang.get().pick(&failure.change.as_ref()?.action).clone();
+fn replay_button(cx: TrafficContext, failure: &FailureView, kind: ButtonKind) -> Option<AnyView> {
+    let action = cx.lang.get().pick(&failure.change.as_ref()?.action).clone();
     let replay = move |_| {
-        let drafts =
-            page.editor.files.all().into_iter().map(|(name, text)| FileView { name, text });
-        page.send(Intent::ReplayWithFix(drafts.collect()));
+        let drafts = cx.editor.files.all().into_iter().map(|(name, text)| FileView { name, text });
+        cx.send(Intent::ReplayWithFix(drafts.collect()));
         // The overview shows the result.
-        page.selected.set(None);
-        page.show_details();
+        cx.selected.set(None);
+        cx.show_details();
         dom::focus_soon(application::ID);
     };
     let button = view! { <Button kind=kind icon="branch" on_click=replay>{action}</Button> };

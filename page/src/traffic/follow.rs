@@ -3,8 +3,9 @@
 
 use leptos::prelude::*;
 
+use super::TrafficContext;
 use crate::derived::distinct;
-use crate::page::{Centre, Page};
+use crate::page::Centre;
 use crate::store::set_if_changed;
 use crate::url;
 
@@ -12,15 +13,14 @@ use crate::url;
 const VIEWS: [&str; 5] = ["app", "placement", "network", "raft", "objects"];
 
 /// Returns the view in which a lesson's step that asks for `centre` begins.
-pub fn view_for(page: Page, centre: Centre) -> Centre {
-    let has_users =
-        page.store.traffic.is_on.get_untracked() && !page.store.is_large.get_untracked();
+pub fn view_for(cx: TrafficContext, centre: Centre) -> Centre {
+    let has_users = cx.store.traffic.is_on.get_untracked() && !cx.store.is_large.get_untracked();
     if centre == Centre::Map && has_users { Centre::App } else { centre }
 }
 
 /// Shows App once for each document, lesson step or start of users. The person may then leave it.
-pub fn follow(page: Page) {
-    let store = page.store;
+pub fn follow(cx: TrafficContext) {
+    let store = cx.store;
     // A seek passes through times with and without users, and the Raft sandbox has none.
     let is_on = distinct(move || {
         let is_passing = store.loading.get().is_some()
@@ -36,7 +36,7 @@ pub fn follow(page: Page) {
     // Whether users were on when the view last followed them.
     let followed = RwSignal::new(None::<bool>);
     Effect::new(move || {
-        page.workspace.opened.track();
+        cx.workspace.opened.track();
         step.track();
         // The player and the address set their view first.
         request_animation_frame(move || _ = followed.try_set(None));
@@ -53,13 +53,13 @@ pub fn follow(page: Page) {
             Some((_, asks_for_map)) => asks_for_map,
             None => is_on && url::param("view").split(',').all(|name| name != "cluster"),
         };
-        let is_picture = matches!(page.centre.get_untracked(), Centre::App | Centre::Map);
+        let is_picture = matches!(cx.centre.get_untracked(), Centre::App | Centre::Map);
         if follows
             && is_picture
-            && !page.layout.as_table.get_untracked()
+            && !cx.layout.as_table.get_untracked()
             && !untrack(|| store.mode.has_story())
         {
-            set_if_changed(page.centre, if is_on { Centre::App } else { Centre::Map });
+            set_if_changed(cx.centre, if is_on { Centre::App } else { Centre::Map });
         }
     });
 }

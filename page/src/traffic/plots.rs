@@ -2,18 +2,18 @@
 
 use leptos::prelude::*;
 
+use super::TrafficContext;
 use crate::derived::distinct;
 use crate::dom;
-use crate::page::Page;
 use orrery_i18n::{Message, Texts, traffic as texts};
 use orrery_view::traffic::plot::{Plot, VIEW_BOX};
 
-pub fn plots(page: Page) -> AnyView {
-    let stream = page.store.traffic.stream;
+pub fn plots(cx: TrafficContext) -> AnyView {
+    let stream = cx.store.traffic.stream;
     let samples = distinct(move || stream.with(|it| Some(it.as_ref()?.samples.clone())));
     let draw =
         move |kind: &str, plot: Plot, title: Texts, hint: Texts, say: fn(&str) -> Message| {
-            let lang = page.lang.get();
+            let lang = cx.lang.get();
             let Plot { value, alarm, line, area } = plot;
             let class = dom::classes("trend", &[(kind, true), ("alarm", alarm.is_some())]);
             let alarm = alarm.map(|it| say(&it).text(lang)).unwrap_or_default();

@@ -2,8 +2,8 @@
 
 use leptos::prelude::*;
 
+use super::TrafficContext;
 use crate::app::show_calls;
-use crate::page::Page;
 use crate::panel::blocks::prose;
 use crate::text::StateIcon;
 use crate::url;
@@ -14,11 +14,11 @@ use orrery_view::pod::PodDisplayState;
 use orrery_view::source_line::SourceLine;
 use orrery_view::traffic::failure::{CallBasis, RootCauseView};
 
-pub fn root_cause(page: Page, root: &RootCauseView) -> AnyView {
-    let lang = page.lang.get();
+pub fn root_cause(cx: TrafficContext, root: &RootCauseView) -> AnyView {
+    let lang = cx.lang.get();
     let origin = root.origin.clone().map(|id| {
         let name = id.slash();
-        let select = move |_| crate::inspector::show_why(page, id.clone());
+        let select = move |_| crate::inspector::show_why(cx.to(), id.clone());
         view! {
             <button type="button" data-tip=panels::TAB_WHY[lang] on:click=select>
                 {name}
@@ -41,17 +41,17 @@ pub fn root_cause(page: Page, root: &RootCauseView) -> AnyView {
                 {evidence.map(|it| view! { <samp>{it}</samp> })}
             </div>
         })}
-        {root.line.as_ref().map(|line| quoted_line(page, line))}
+        {root.line.as_ref().map(|line| quoted_line(cx, line))}
         {stored.map(|it| view! { <p class="failure__note">{prose(&it)}</p> })}
     }
     .into_any()
 }
 
 /// Renders why a call is required or optional, with a link to where that can be changed.
-pub fn call_basis(page: Page, call: &CallBasis) -> AnyView {
-    let lang = page.lang.get();
+pub fn call_basis(cx: TrafficContext, call: &CallBasis) -> AnyView {
+    let lang = cx.lang.get();
     let caller = call.caller.clone();
-    let change = move |_| show_calls(page, caller.clone());
+    let change = move |_| show_calls(cx.to(), caller.clone());
     view! {
         <p class="failure__note">
             {prose(lang.pick(&call.text).as_str())}" "
@@ -59,23 +59,23 @@ pub fn call_basis(page: Page, call: &CallBasis) -> AnyView {
                 {texts::CHANGE_ASSUMPTION[lang]}
             </button>
         </p>
-        {call.line.as_ref().map(|line| quoted_line(page, line))}
+        {call.line.as_ref().map(|line| quoted_line(cx, line))}
     }
     .into_any()
 }
 
 /// Renders a line as a button that opens it, as long as the editor has its file.
-pub fn quoted_line(page: Page, line: &SourceLine) -> AnyView {
-    let file = page.editor.files.named(&line.file).filter(|_| url::shows_editor(page));
+pub fn quoted_line(cx: TrafficContext, line: &SourceLine) -> AnyView {
+    let file = cx.editor.files.named(&line.file).filter(|_| url::shows_editor(*cx));
     let is_closed = file.is_none();
     let at = Caret { line: line.number, col: 1 };
     let open = move |_| {
         if let Some(file) = &file {
-            page.editor.files.put(file.name.clone(), file.text.get_untracked());
-            page.focus_editor(at);
+            cx.editor.files.put(file.name.clone(), file.text.get_untracked());
+            cx.focus_editor(at);
         }
     };
-    let tip = texts::EDIT_LINE[page.lang.get()];
+    let tip = texts::EDIT_LINE[cx.lang.get()];
     view! {
         <button type="button" class="quoted-line" disabled=is_closed data-tip=tip on:click=open>
             <small>{format!("{} · {} {}", line.file, line.object.kind, line.object.name)}</small>" "

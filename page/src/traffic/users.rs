@@ -5,10 +5,12 @@ use std::sync::Arc;
 use leptos::prelude::*;
 use web_sys::MouseEvent;
 
+use super::TrafficContext;
 use super::{show_degraded, show_failure};
+use crate::context::context;
 use crate::derived::memo;
 use crate::icons::Icon;
-use crate::page::{Centre, Page, page};
+use crate::page::Centre;
 use crate::text::{StateIcon, t};
 use crate::widgets::menu::{Group, Item};
 use orrery_i18n::{Lang, app, traffic as texts};
@@ -20,53 +22,53 @@ use orrery_view::pod::PodDisplayState;
 use orrery_view::subject::ObjectId;
 use orrery_view::traffic::{CONNECTIONS, RATES, StreamView, Target};
 
-fn run(page: Page, line: String) {
-    page.act(MenuAction::Send(Intent::Run(line)));
+fn run(cx: TrafficContext, line: String) {
+    cx.act(MenuAction::Send(Intent::Run(line)));
 }
 
-fn command_item(page: Page, label: String, line: String, checked: bool) -> Item {
+fn command_item(cx: TrafficContext, label: String, line: String, checked: bool) -> Item {
     let detail = line.clone();
-    let on_choose = Arc::new(move || run(page, line.clone()));
+    let on_choose = Arc::new(move || run(cx, line.clone()));
     Item { label, detail, harmful: false, checked, on_choose }
 }
 
 /// Returns what the users are calling.
-fn called(page: Page) -> Option<ObjectId> {
-    let stream = page.store.traffic.stream;
+fn called(cx: TrafficContext) -> Option<ObjectId> {
+    let stream = cx.store.traffic.stream;
     stream.with(|it| it.as_ref().filter(|it| it.is_running).map(|it| it.target.clone()))
 }
 
 /// Starts users, and opens App. They call `workload`, which may also be a Service or an Ingress, or
 /// else the likeliest front of the application. A workload without a Service gets one first.
-pub fn send_users(page: Page, workload: Option<ObjectId>) {
-    let mut targets = page.store.traffic.targets.get_untracked();
+pub fn send_users(cx: TrafficContext, workload: Option<ObjectId>) {
+    let mut targets = cx.store.traffic.targets.get_untracked();
     if let Some(id) = &workload {
         targets.retain(|target| target.id == *id || target.workloads.contains(id));
         if targets.is_empty() {
-            return page
+            return cx
                 .toasts
-                .offer(&app::cannot_call(&id.slash()).text(page.lang.get_untracked()), None);
+                .offer(&app::cannot_call(&id.slash()).text(cx.lang.get_untracked()), None);
         }
     }
-    let called = untrack(|| called(page));
+    let called = untrack(|| called(cx));
     let is_called = targets.iter().any(|target| Some(&target.id) == called.as_ref());
     if let Some(target) = targets.first().filter(|_| !is_called) {
-        run(page, target.start.clone());
+        run(cx, target.start.clone());
     }
     // In an embed, the address lists the panes and must stay.
-    match page.mode.is_embed() {
-        true => page.centre.set(Centre::App),
-        false => page.show_view(Centre::App),
+    match cx.mode.is_embed() {
+        true => cx.centre.set(Centre::App),
+        false => cx.show_view(Centre::App),
     }
 }
 
-pub fn stop_users(page: Page) {
-    run(page, "traffic stop".to_owned());
+pub fn stop_users(cx: TrafficContext) {
+    run(cx, "traffic stop".to_owned());
 }
 
-fn target_groups(page: Page, lang: Lang) -> [Group; 2] {
-    let targets = page.store.traffic.targets.get_untracked();
-    let called = untrack(|| called(page));
+fn target_groups(cx: TrafficContext, lang: Lang) -> [Group; 2] {
+    let targets = cx.store.traffic.targets.get_untracked();
+    let called = untrack(|| called(cx));
     let item = |target: &Target| {
         let label = match target.only_connects {
             true => texts::only_connects(&target.id.slash()).text(lang),
@@ -74,7 +76,7 @@ fn target_groups(page: Page, lang: Lang) -> [Group; 2] {
         };
         let stop = if called.is_some() { "traffic stop; " } else { "" };
         let is_called = called.as_ref() == Some(&target.id);
-        command_item(page, label, format!("{stop}{}", target.start), is_called)
+        command_item(cx, label, format!("{stop}{}", target.start), is_called)
     };
     let group = |title: &str, needs_service: bool| {
         let targets = targets.iter().filter(|it| it.needs_service == needs_service);
@@ -84,13 +86,13 @@ fn target_groups(page: Page, lang: Lang) -> [Group; 2] {
 }
 
 /// Returns the rates, with one that crosses an autoscaler's target, and the kinds of connection.
-fn load_groups(page: Page, stream: &StreamView, lang: Lang) -> [Group; 2] {
+fn load_groups(cx: TrafficContext, stream: &StreamView, lang: Lang) -> [Group; 2] {
     let item = |label: String, rate: u32| {
-        command_item(page, label, stream.restart(rate, stream.connections), rate == stream.rate)
+        command_item(cx, label, stream.restart(rate, stream.connections), rate == stream.rate)
     };
     let kind = |label: &str, connections: u32| {
         let is_chosen = (connections > 0) == (stream.connections > 0);
-        command_item(page, label.to_owned(), stream.restart(stream.rate, connections), is_chosen)
+        command_item(cx, label.to_owned(), stream.restart(stream.rate, connections), is_chosen)
     };
     let crossing = stream.autoscalers.iter().filter_map(|it| it.crossing_rate);
     let crossing = crossing.filter(|rate| *rate <= stream.rate_max);
@@ -108,13 +110,13 @@ fn load_groups(page: Page, stream: &StreamView, lang: Lang) -> [Group; 2] {
 /// The menu of the load and the target. Without users and without a choice, it is a sentence.
 #[component]
 fn Settings() -> impl IntoView {
-    let page = page();
-    let traffic = page.store.traffic;
+    let cx: TrafficContext = context();
+    let traffic = cx.store.traffic;
     let has_choice = memo(move || traffic.targets.with(|all| all.len() > 1));
     let load =
         memo(move || traffic.stream.with(|it| it.as_ref().map(|it| (it.rate, it.connections))));
     let text = move || {
-        let lang = page.lang.get();
+        let lang = cx.lang.get();
         traffic.targets.with(|targets| match (load.get(), targets.first()) {
             (Some((rate, 0)), _) => texts::requests_per_second(rate).text(lang),
             (Some((rate, _)), _) => {
@@ -130,14 +132,14 @@ fn Settings() -> impl IntoView {
         })
     };
     let open = move |event: MouseEvent| {
-        let lang = page.lang.get_untracked();
+        let lang = cx.lang.get_untracked();
         let stream = traffic.stream.get_untracked();
         let mut groups: Vec<Group> =
-            stream.iter().flat_map(|it| load_groups(page, it, lang)).collect();
+            stream.iter().flat_map(|it| load_groups(cx, it, lang)).collect();
         if has_choice.get_untracked() {
-            groups.extend(target_groups(page, lang));
+            groups.extend(target_groups(cx, lang));
         }
-        page.menu.open_below(&event, texts::USERS[lang].to_owned(), groups);
+        cx.menu.open_below(&event, texts::USERS[lang].to_owned(), groups);
     };
     view! {
         <Show
@@ -155,14 +157,14 @@ fn Settings() -> impl IntoView {
 /// The row of App's controls and counters. It keeps its height while users are off.
 #[component]
 pub fn UsersBar() -> impl IntoView {
-    let page = page();
-    let traffic = page.store.traffic;
-    let is_about_cpu = move || page.store.focus.with(|it| it.highlights(Part::Cpu));
-    let is_running = memo(move || called(page).is_some());
+    let cx: TrafficContext = context();
+    let traffic = cx.store.traffic;
+    let is_about_cpu = move || cx.store.focus.with(|it| it.highlights(Part::Cpu));
+    let is_running = memo(move || called(cx).is_some());
     let action = t(&texts::SEND_USERS);
     let toggle = move |_| match is_running.get_untracked() {
-        true => stop_users(page),
-        false => send_users(page, None),
+        true => stop_users(cx),
+        false => send_users(cx, None),
     };
     view! {
         <div class="users" class:users--latency=is_about_cpu class:users--on=traffic.is_on>
@@ -180,7 +182,7 @@ pub fn UsersBar() -> impl IntoView {
             </button>
             <Settings/>
             <Show when=move || traffic.is_on.get()>
-                {super::plots::plots(page)}
+                {super::plots::plots(cx)}
                 <div class="users__counts"><Counters/></div>
             </Show>
         </div>
@@ -189,8 +191,8 @@ pub fn UsersBar() -> impl IntoView {
 
 #[component]
 fn Counters() -> impl IntoView {
-    let page = page();
-    let traffic = page.store.traffic;
+    let cx: TrafficContext = context();
+    let traffic = cx.store.traffic;
     let number = |count: RwSignal<u64>| move || grouped(count.get().try_into().unwrap_or(u32::MAX));
     let has_degraded = memo(move || traffic.degraded.get() > 0);
     view! {
@@ -202,7 +204,7 @@ fn Counters() -> impl IntoView {
                 type="button"
                 class="users__count users__count--degraded"
                 data-tip=t(&texts::SHOW_DEGRADED)
-                on:click=move |_| show_degraded(page)
+                on:click=move |_| show_degraded(cx)
             >
                 <Icon name="warning"/>
                 <b>{number(traffic.degraded)}</b>" "<span>{t(&texts::DEGRADED)}</span>
@@ -213,7 +215,7 @@ fn Counters() -> impl IntoView {
             class="users__count users__count--failed"
             disabled=move || traffic.failed.get() == 0
             data-tip=t(&texts::SHOW_LAST_FAILURE)
-            on:click=move |_| show_failure(page, traffic.last_failure.get_untracked())
+            on:click=move |_| show_failure(cx, traffic.last_failure.get_untracked())
         >
             <StateIcon state=PodDisplayState::Failed/>
             <b>{number(traffic.failed)}</b>" "{t(&texts::FAILED)}

@@ -15,8 +15,8 @@ pub const MENU_BUTTON: &str = "block-menu";
 const COMMAND_MAX: usize = 60;
 
 pub fn open_menu(tutorial: Tutorial) {
-    let lang = tutorial.page().lang.get();
-    let blocks = tutorial.page().store.tutorial.blocks.get();
+    let lang = tutorial.cx().lang.get();
+    let blocks = tutorial.cx().store.tutorial.blocks.get();
     let current = tutorial.current.get().map(|it| it.block);
     let item = |block: &Arc<BlockView>, choose: fn(Tutorial, usize)| {
         let index = block.block;
@@ -35,23 +35,23 @@ pub fn open_menu(tutorial: Tutorial) {
         Group::new(texts::REWIND[lang], earlier.map(|it| item(it, rewind)).collect()),
         Group::new(texts::REVEAL[lang], blocks.iter().map(|it| item(it, reveal)).collect()),
     ];
-    tutorial.page().menu.open_at(MENU_BUTTON, texts::BLOCKS[lang].into(), groups);
+    tutorial.cx().menu.open_at(MENU_BUTTON, texts::BLOCKS[lang].into(), groups);
 }
 
 /// Opens the trace of a block's command, or a menu of them if it has several.
 pub fn trace(tutorial: Tutorial, index: usize) {
-    let page = tutorial.page();
-    let blocks = page.store.tutorial.blocks.get();
+    let cx = tutorial.cx();
+    let blocks = cx.store.tutorial.blocks.get();
     let Some(block) = blocks.iter().find(|it| it.block == index) else { return };
     tutorial.emit("fold", false.into());
     if let [(number, _)] = block.commands[..] {
-        return page.select(Subject::Command(number));
+        return cx.select(Subject::Command(number));
     }
     let item = |(number, line): &(u32, String)| {
         let command = Subject::Command(*number);
-        Item::new(&shorten(line, COMMAND_MAX), move || page.select(command.clone()))
+        Item::new(&shorten(line, COMMAND_MAX), move || cx.select(command.clone()))
     };
-    let title = chrome::TRACE[page.lang.get()];
+    let title = chrome::TRACE[cx.lang.get()];
     let commands = Group::new(title, block.commands.iter().map(item).collect());
-    page.menu.open_at(MENU_BUTTON, title.into(), vec![commands]);
+    cx.menu.open_at(MENU_BUTTON, title.into(), vec![commands]);
 }

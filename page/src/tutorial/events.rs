@@ -24,13 +24,13 @@ impl Tutorial {
     pub(super) fn connect_blocks(self, port: MessagePort) {
         self.port.set_value(Some(port));
         self.emit_blocks();
-        let page = self.page();
+        let cx = self.cx();
         Effect::new(move || {
-            if let Some(error) = page.store.tutorial.error.get() {
-                self.emit("error", page.lang.get().pick(&error).into());
+            if let Some(error) = cx.store.tutorial.error.get() {
+                self.emit("error", cx.lang.get().pick(&error).into());
             }
         });
-        let wanted = page.store.tutorial.wanted;
+        let wanted = cx.store.tutorial.wanted;
         Effect::new(move || {
             wanted.track();
             for path in std::mem::take(&mut *wanted.write_untracked()) {
@@ -43,10 +43,10 @@ impl Tutorial {
     pub fn connect(self, port: MessagePort) {
         self.connect_blocks(port);
         self.emit_state();
-        let page = self.page();
+        let cx = self.cx();
         let needs_reader = memo(move || {
-            page.store.download.get().is_some_and(|download| !download.is_confirmed)
-                || page.store.editing.with(Option::is_some)
+            cx.store.download.get().is_some_and(|download| !download.is_confirmed)
+                || cx.store.editing.with(Option::is_some)
         });
         Effect::new(move || {
             if needs_reader.get() {
@@ -63,12 +63,12 @@ impl Tutorial {
 
     /// Emits each view that the engine has sent, even an equal one: it answers a request.
     fn emit_blocks(self) {
-        let language = Cell::new(self.page().lang.get_untracked());
+        let language = Cell::new(self.cx().lang.get_untracked());
         Effect::new(move |sent: Option<Vec<Arc<BlockView>>>| {
-            let page = self.page();
+            let cx = self.cx();
             let sent = sent.unwrap_or_default();
-            let blocks = page.store.tutorial.blocks.get();
-            let lang = page.lang.get();
+            let blocks = cx.store.tutorial.blocks.get();
+            let lang = cx.lang.get();
             let is_translated = language.replace(lang) != lang;
             for (at, block) in blocks.iter().enumerate() {
                 if is_translated || !sent.get(at).is_some_and(|old| Arc::ptr_eq(old, block)) {
@@ -81,9 +81,9 @@ impl Tutorial {
 
     /// Emits the session after each action, when a block starts or ends, and at intervals.
     fn emit_state(self) {
-        let page = self.page();
-        let clock = page.store.clock;
-        let blocks = page.store.tutorial.blocks;
+        let cx = self.cx();
+        let clock = cx.store.clock;
+        let blocks = cx.store.tutorial.blocks;
         let progress = distinct(move || {
             blocks.get().iter().map(|block| (block.state, block.time)).collect::<Vec<_>>()
         });
@@ -92,10 +92,10 @@ impl Tutorial {
         Effect::new(move || {
             progress.track();
             interval.track();
-            if page.workspace.change_count.get() > self.count_at_reset.get_value()
+            if cx.workspace.change_count.get() > self.count_at_reset.get_value()
                 && !self.is_opening.get()
                 && !is_seeking.get()
-                && page.store.story.with(Option::is_none)
+                && cx.store.story.with(Option::is_none)
                 && let Some(saved) = untrack(|| self.workspace.get_value().saveable_document())
             {
                 self.emit("state", saved.hash.into());

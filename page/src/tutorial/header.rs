@@ -9,7 +9,7 @@ use crate::widgets::{Button, ButtonKind, IconButton};
 use orrery_i18n::dock as texts;
 
 pub fn header(tutorial: Tutorial) -> AnyView {
-    let lang = tutorial.page().lang;
+    let lang = tutorial.cx().lang;
     let is_folded = move || tutorial.layout.get() == FOLDED;
     let icon = move || if tutorial.layout.get() == "side" { "panel-right" } else { "chevron-down" };
     let label =
@@ -19,7 +19,7 @@ pub fn header(tutorial: Tutorial) -> AnyView {
         None => texts::BLOCKS[lang.get()].to_owned(),
     };
     let error = move || {
-        let error = tutorial.page().store.tutorial.error.get()?[lang.get()].clone();
+        let error = tutorial.cx().store.tutorial.error.get()?[lang.get()].clone();
         Some(view! { <p class="tutorial__error" role="alert">{error}</p> })
     };
     view! {

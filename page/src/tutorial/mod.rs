@@ -20,10 +20,10 @@ use orrery_view::subject::Subject;
 use smol_str::SmolStr;
 use web_sys::MessagePort;
 
+use crate::context::feature_context;
 use crate::derived::{distinct, memo};
 use crate::editor::UNTITLED;
 use crate::layout::TerminalSize;
-use crate::page::Page;
 use crate::store::set_if_changed;
 use crate::workspace::Workspace;
 use orrery_protocol::host::Notice;
@@ -34,6 +34,14 @@ use orrery_view::embed::Pane;
 use orrery_view::tutorial::{BlockState, BlockView};
 
 pub use reader::{Reader, open_active_file, source_of};
+
+feature_context! {
+    TutorialContext {
+        editor: crate::editor::EditorState,
+        engine: crate::engine::Engine,
+        workspace: crate::workspace::WorkspaceState,
+    }
+}
 
 /// The values of `data-dock`. The host page chooses one, because it sizes the frame.
 const LAYOUTS: [&str; 3] = ["side", "sheet", FOLDED];
@@ -57,13 +65,13 @@ pub struct Tutorial {
 pub fn start(workspace: Workspace) -> AnyView {
     // The caller would render another dock whenever a signal that is read here changes.
     untrack(|| {
-        let page = workspace.page;
+        let cx: TutorialContext = workspace.cx.to();
         let tutorial = Tutorial::new(workspace);
         tutorial.run_out_of_view();
-        close_drafts(page);
-        keep_prompt_free(page);
-        dismiss_branch_notices(page);
-        page.send(Intent::SetGrain(StepSize::Action));
+        close_drafts(cx.to());
+        keep_prompt_free(cx.to());
+        dismiss_branch_notices(cx.to());
+        cx.send(Intent::SetGrain(StepSize::Action));
         crate::embed::api::start(workspace, Some(tutorial));
         Effect::new(move || crate::dom::set_root("data-dock", tutorial.layout.get()));
         let panes = vec![Pane::Map, Pane::Terminal, Pane::Time];
@@ -73,10 +81,10 @@ pub fn start(workspace: Workspace) -> AnyView {
 
 impl Tutorial {
     fn new(workspace: Workspace) -> Self {
-        let page = workspace.page;
-        let blocks = page.store.tutorial.blocks;
+        let cx: TutorialContext = workspace.cx.to();
+        let blocks = cx.store.tutorial.blocks;
         let current = memo(move || {
-            if let Some(Subject::Command(command)) = crate::story::subject(page.store) {
+            if let Some(Subject::Command(command)) = crate::story::subject(cx.store) {
                 let is_traced = |it: &(u32, String)| it.0 == command;
                 return blocks.get().into_iter().find(|block| block.commands.iter().any(is_traced));
             }
@@ -93,13 +101,13 @@ impl Tutorial {
         }
     }
 
-    fn page(self) -> Page {
-        self.workspace.with_value(|workspace| workspace.page)
+    fn cx(self) -> TutorialContext {
+        self.workspace.with_value(|workspace| workspace.cx.to())
     }
 
     /// Returns whether the reader waits for the simulation.
     fn is_busy(self) -> bool {
-        let store = self.page().store;
+        let store = self.cx().store;
         let is_open =
             |it: &Arc<BlockView>| matches!(it.state, BlockState::Waiting | BlockState::Running);
         self.is_opening.get()
@@ -111,11 +119,11 @@ impl Tutorial {
     fn run_out_of_view(self) {
         let is_busy = distinct(move || self.is_busy());
         Effect::new(move |was_busy: Option<bool>| {
-            let page = self.page();
+            let cx = self.cx();
             let is_busy = is_busy.get();
-            let others = page.engine.open_requests.get_value() - u32::from(was_busy == Some(true));
-            page.engine.open_requests.set_value(others + u32::from(is_busy));
-            page.wake();
+            let others = cx.engine.open_requests.get_value() - u32::from(was_busy == Some(true));
+            cx.engine.open_requests.set_value(others + u32::from(is_busy));
+            cx.wake();
             is_busy
         });
     }
@@ -123,23 +131,23 @@ impl Tutorial {
 
 /// Keeps the editor empty between edits. A typed command saves the editor's files first, and
 /// would overwrite a block's file of the same name.
-fn close_drafts(page: Page) {
-    page.editor.first_file.set_value(None);
+fn close_drafts(cx: TutorialContext) {
+    cx.editor.first_file.set_value(None);
     Effect::new(move || {
         let is_draft = |(name, text): &(SmolStr, String)| name != UNTITLED || !text.is_empty();
         let has_draft =
-            page.editor.files.active().is_some() && page.editor.files.all().iter().any(is_draft);
-        if has_draft && page.store.editing.with(Option::is_none) {
-            page.editor.files.clear(false);
+            cx.editor.files.active().is_some() && cx.editor.files.all().iter().any(is_draft);
+        if has_draft && cx.store.editing.with(Option::is_none) {
+            cx.editor.files.clear(false);
         }
     });
 }
 
 /// Gives the closed terminal the shell that the engine selects. A block that streams keeps its own.
-fn keep_prompt_free(page: Page) {
-    let shells = page.store.shells;
+fn keep_prompt_free(cx: TutorialContext) {
+    let shells = cx.store.shells;
     Effect::new(move || {
-        if page.layout.terminal.get() == TerminalSize::Closed {
+        if cx.layout.terminal.get() == TerminalSize::Closed {
             let focused = shells.list.with(|list| list.selected);
             set_if_changed(shells.layout, ShellLayout { focused, beside: None });
         }
@@ -147,11 +155,11 @@ fn keep_prompt_free(page: Page) {
 }
 
 /// Dismisses the offer to compare branches, which the dock does not show.
-fn dismiss_branch_notices(page: Page) {
+fn dismiss_branch_notices(cx: TutorialContext) {
     Effect::new(move || {
-        for toast in page.toasts.shown.get() {
+        for toast in cx.toasts.shown.get() {
             if matches!(toast.notice, Notice::Branched(_)) {
-                page.toasts.dismiss(toast.id);
+                cx.toasts.dismiss(toast.id);
             }
         }
     });

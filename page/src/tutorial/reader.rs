@@ -7,10 +7,11 @@ use wasm_bindgen::closure::Closure;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{Event, MessageChannel};
 
+use super::TutorialContext;
 use super::{Tutorial, blocks};
 use crate::dom::{self, call, get, object};
 use crate::icons::Icon;
-use crate::page::{LayoutPanel, Page};
+use crate::page::LayoutPanel;
 use crate::text::{label, t};
 use crate::widgets::{Button, ButtonKind, IconButton};
 use crate::workspace::Workspace;
@@ -29,26 +30,26 @@ pub fn source_of(name: &str, text: &str) -> Option<Source> {
 }
 
 /// Opens the editor's active file as a tutorial, in a new session.
-pub fn open_active_file(page: Page) {
-    let source = page.editor.active_file().and_then(|(name, text)| source_of(&name, &text));
-    let Some((source, workspace)) = source.zip(page.workspace.get_untracked()) else { return };
+pub fn open_active_file(cx: TutorialContext) {
+    let source = cx.editor.active_file().and_then(|(name, text)| source_of(&name, &text));
+    let Some((source, workspace)) = source.zip(cx.workspace.get_untracked()) else { return };
     if source.text.len() > TEXT_BYTES_MAX {
-        return page.toasts.offer(texts::TOO_LARGE[page.lang.get_untracked()], None);
+        return cx.toasts.offer(texts::TOO_LARGE[cx.lang.get_untracked()], None);
     }
     workspace.open_lesson(source.script());
 }
 
 #[component]
 pub fn Reader(workspace: Workspace) -> impl IntoView {
-    let page = workspace.page;
+    let cx = workspace.cx;
     let tutorial = Tutorial::new(workspace);
     let host: NodeRef<Div> = NodeRef::new();
     let has_failed = RwSignal::new(false);
     start_script(tutorial, host, has_failed);
-    follow_editing(page);
+    follow_editing(cx.to());
     // The items of the menu of blocks read `tutorial`, which is disposed with the reader.
-    on_cleanup(move || page.menu.close());
-    let shows_editor = page.layout.wants_editor;
+    on_cleanup(move || cx.menu.close());
+    let shows_editor = cx.layout.wants_editor;
     let tab = move |name, is_editor: bool| {
         view! {
             <button
@@ -61,7 +62,7 @@ pub fn Reader(workspace: Workspace) -> impl IntoView {
             </button>
         }
     };
-    let close = move |_| page.send(Intent::Tutorial(TutorialAction::Close));
+    let close = move |_| cx.send(Intent::Tutorial(TutorialAction::Close));
     view! {
         <div class="reader__bar">
             {tab(&texts::TUTORIAL, false)}
@@ -89,7 +90,7 @@ pub fn Reader(workspace: Workspace) -> impl IntoView {
 
 /// Loads the script, and gives it the page of each session that opens.
 fn start_script(tutorial: Tutorial, host: NodeRef<Div>, has_failed: RwSignal<bool>) {
-    let page = tutorial.page();
+    let cx = tutorial.cx();
     let Ok(channel) = MessageChannel::new() else { return };
     let port = channel.port1();
     let listener = Closure::<dyn FnMut(Event)>::new(move |event: Event| {
@@ -102,13 +103,13 @@ fn start_script(tutorial: Tutorial, host: NodeRef<Div>, has_failed: RwSignal<boo
     let port = StoredValue::new_local(port);
     on_cleanup(move || _ = port.try_with_value(|port| port.close()));
     Effect::new(move || {
-        page.store.tutorial.openings.track();
-        let Some(Source { address, text, .. }) = page.store.tutorial.source.get_untracked() else {
+        cx.store.tutorial.openings.track();
+        let Some(Source { address, text, .. }) = cx.store.tutorial.source.get_untracked() else {
             return;
         };
-        page.layout.wants_editor.set(false);
-        if page.layout.is_phone.get_untracked() {
-            page.layout.panel.set(LayoutPanel::Editor);
+        cx.layout.wants_editor.set(false);
+        if cx.layout.is_phone.get_untracked() {
+            cx.layout.panel.set(LayoutPanel::Editor);
         }
         tutorial.emit("open", object(&[("address", address.into()), ("text", text.into())]));
     });
@@ -123,11 +124,11 @@ fn start_script(tutorial: Tutorial, host: NodeRef<Div>, has_failed: RwSignal<boo
 }
 
 /// Shows the editor while a command waits for it, and the text again afterwards.
-fn follow_editing(page: Page) {
+fn follow_editing(cx: TutorialContext) {
     Effect::new(move |was_editing: Option<bool>| {
-        let is_editing = page.store.editing.with(Option::is_some);
+        let is_editing = cx.store.editing.with(Option::is_some);
         if was_editing.is_some_and(|it| it != is_editing) {
-            page.layout.wants_editor.set(is_editing);
+            cx.layout.wants_editor.set(is_editing);
         }
         is_editing
     });

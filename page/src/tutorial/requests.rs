@@ -59,28 +59,28 @@ impl Tutorial {
     }
 
     pub(super) fn act(self, action: TutorialAction) {
-        let page = self.page();
-        crate::story::interrupt(page);
-        page.layout.close_details();
+        let cx = self.cx();
+        crate::story::interrupt(cx.to());
+        cx.layout.close_details();
         if matches!(action, TutorialAction::Page(_) | TutorialAction::Reset) {
-            page.store.tutorial.error.set(None);
+            cx.store.tutorial.error.set(None);
         }
         if let TutorialAction::Page(TutorialPage { source: source @ Some(_), .. }) = &action {
-            page.store.tutorial.source.set(source.clone());
+            cx.store.tutorial.source.set(source.clone());
         }
-        let requests = page.engine.open_requests;
+        let requests = cx.engine.open_requests;
         requests.update_value(|count| *count += 1);
         set_timeout(move || requests.update_value(|count| *count -= 1), REPORT_TIMEOUT);
-        page.send(Intent::Tutorial(action));
+        cx.send(Intent::Tutorial(action));
     }
 
     /// Starts over, and has the host page forget the session.
     pub(super) fn reset(self) {
-        let page = self.page();
-        end_zoom(page);
-        page.layout.fit_terminal(None);
+        let cx = self.cx();
+        end_zoom(cx.to());
+        cx.layout.fit_terminal(None);
         self.act(TutorialAction::Reset);
-        self.count_at_reset.set_value(page.workspace.change_count.get_untracked());
+        self.count_at_reset.set_value(cx.workspace.change_count.get_untracked());
         self.emit("state", "".into());
     }
 }

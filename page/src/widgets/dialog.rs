@@ -3,8 +3,8 @@
 use leptos::html;
 use leptos::prelude::*;
 
+use crate::context::{Context, context};
 use crate::dom;
-use crate::page::page;
 use crate::text::label;
 use orrery_i18n::chrome;
 
@@ -20,7 +20,7 @@ pub fn Modal(
     children: Children,
 ) -> impl IntoView {
     let node: NodeRef<html::Dialog> = NodeRef::new();
-    let dialog = page().dialog;
+    let dialog = context::<Context>().dialog;
     let close = move || on_close.map_or_else(|| dialog.set(None), |close| close.run(()));
     let opener = document().active_element().map(|it| it.id()).unwrap_or_default();
     Effect::new(move || {

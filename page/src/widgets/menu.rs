@@ -7,9 +7,9 @@ use leptos::prelude::*;
 use wasm_bindgen::JsCast;
 use web_sys::{HtmlElement, KeyboardEvent, MouseEvent};
 
+use crate::context::{Context, context};
 use crate::dom;
 use crate::icons::Icon;
-use crate::page::{Page, page};
 use crate::text::{Message, t};
 use orrery_i18n::{chrome, overview};
 use orrery_view::float::{Side, position};
@@ -53,7 +53,7 @@ impl Item {
 
     /// Creates an item that opens another menu below the element with the `id` `opener`.
     pub fn submenu(
-        page: Page,
+        cx: Context,
         title: &str,
         opener: &'static str,
         groups: impl Fn() -> Vec<Group> + Clone + Send + Sync + 'static,
@@ -63,7 +63,7 @@ impl Item {
             let label = label.clone();
             let groups = groups.clone();
             // The first menu closes before the second opens.
-            request_animation_frame(move || page.menu.open_at(opener, label, groups()));
+            request_animation_frame(move || cx.menu.open_at(opener, label, groups()));
         })
     }
 }
@@ -132,14 +132,14 @@ pub fn MenuButton(
     id: &'static str,
     /// The menu's accessible name.
     title: Message,
-    groups: fn(Page) -> Vec<Group>,
+    groups: fn(Context) -> Vec<Group>,
     children: Children,
 ) -> impl IntoView {
-    let page = page();
-    let is_open = move || page.menu.0.with(|menu| menu.as_ref().is_some_and(|it| it.opener == id));
+    let cx: Context = context();
+    let is_open = move || cx.menu.0.with(|menu| menu.as_ref().is_some_and(|it| it.opener == id));
     let open = move |event: MouseEvent| {
-        let label = title[page.lang.get_untracked()].to_owned();
-        page.menu.open_below(&event, label, untrack(|| groups(page)));
+        let label = title[cx.lang.get_untracked()].to_owned();
+        cx.menu.open_below(&event, label, untrack(|| groups(cx)));
     };
     view! {
         <button
@@ -158,19 +158,19 @@ pub fn MenuButton(
 /// Renders the open menu, if any.
 #[component]
 pub fn MenuHost() -> impl IntoView {
-    let open = page().menu.0;
+    let open = context::<Context>().menu.0;
     move || open.get().map(|menu| view! { <Menu menu=menu/> })
 }
 
 #[component]
 fn Menu(menu: OpenMenu) -> impl IntoView {
-    let page = page();
+    let cx: Context = context();
     let node: NodeRef<html::Div> = NodeRef::new();
     let style = RwSignal::new(String::from("visibility:hidden"));
     let OpenMenu { anchor, groups, label, opener } = menu;
     let is_long = groups.iter().map(|it| it.items.len()).sum::<usize>() > UNSEARCHED_MAX;
     // The page's own menu has many short items, which fit side by side.
-    let has_columns = label == orrery_i18n::layout::MENU[page.lang.get_untracked()];
+    let has_columns = label == orrery_i18n::layout::MENU[cx.lang.get_untracked()];
     let has_search = is_long || has_columns;
     let search = RwSignal::new(String::new());
     let side = if anchor.x > dom::window_size().0 / 2.0 { Side::BelowEnd } else { Side::Below };
@@ -188,7 +188,7 @@ fn Menu(menu: OpenMenu) -> impl IntoView {
     });
     let close = StoredValue::new(opener);
     let close = move |restore_focus: bool| {
-        page.menu.close();
+        cx.menu.close();
         if restore_focus {
             close.with_value(|opener| dom::focus(opener));
         }

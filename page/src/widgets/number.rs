@@ -6,8 +6,8 @@ use wasm_bindgen::JsCast;
 use web_sys::{HtmlInputElement, KeyboardEvent};
 
 use super::IconButton;
+use crate::context::{Context, context};
 use crate::dom;
-use crate::page::page;
 use orrery_i18n::operations;
 use orrery_view::format::parse_grouped;
 
@@ -28,7 +28,7 @@ pub fn Number(
     max: u32,
     #[prop(into)] on_enter: Callback<()>,
 ) -> impl IntoView {
-    let lang = page().lang;
+    let lang = context::<Context>().lang;
     let field: NodeRef<html::Input> = NodeRef::new();
     let read = move |field: HtmlInputElement| {
         let number = parse_grouped(&field.value()).filter(|it| (min..=max).contains(it));

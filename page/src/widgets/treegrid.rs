@@ -7,10 +7,10 @@ use leptos::prelude::*;
 use web_sys::{KeyboardEvent, MouseEvent};
 
 use crate::actions::open_context_menu;
+use crate::context::{Context, context};
 use crate::derived::memo;
 use crate::dom;
 use crate::icons::Icon;
-use crate::page::{Page, page};
 use crate::text::{Message, t};
 use orrery_i18n::chrome;
 use orrery_view::subject::Subject;
@@ -30,9 +30,9 @@ pub trait RowKey: Clone + Ord + Hash + Send + Sync + 'static {
     fn id(&self) -> String;
 
     /// Returns what the row selects, and its name. A row without a subject only groups others.
-    fn subject(&self, page: Page) -> Option<(Subject, String)>;
+    fn subject(&self, cx: Context) -> Option<(Subject, String)>;
 
-    fn cells(&self, page: Page) -> Cells;
+    fn cells(&self, cx: Context) -> Cells;
 }
 
 fn dom_id(key: &impl RowKey) -> String {
@@ -47,9 +47,9 @@ fn toggle<K: RowKey>(closed: RwSignal<BTreeSet<K>>, key: K) {
     });
 }
 
-fn select<K: RowKey>(page: Page, closed: RwSignal<BTreeSet<K>>, key: K) {
-    match key.subject(page) {
-        Some((subject, _)) => page.select(subject),
+fn select<K: RowKey>(cx: Context, closed: RwSignal<BTreeSet<K>>, key: K) {
+    match key.subject(cx) {
+        Some((subject, _)) => cx.select(subject),
         None => toggle(closed, key),
     }
 }
@@ -64,7 +64,7 @@ pub fn TreeGrid<K: RowKey>(
     /// The rows that are collapsed.
     closed: RwSignal<BTreeSet<K>>,
 ) -> impl IntoView {
-    let page = page();
+    let cx: Context = context();
     let focused = RwSignal::new(None::<K>);
     let at = move |rows: &[Row<K>]| {
         let key = focused.get();
@@ -83,7 +83,7 @@ pub fn TreeGrid<K: RowKey>(
         let key = rows[now].key.clone();
         match motion {
             Motion::To(index) => dom::focus(&dom_id(&rows[index].key)),
-            Motion::Select => select(page, closed, key),
+            Motion::Select => select(cx, closed, key),
             Motion::Toggle => {
                 toggle(closed, key.clone());
                 // Toggling recreates the row, so the focus must be restored.
@@ -111,11 +111,11 @@ fn GridRow<K: RowKey>(
     /// The row that is the grid's tab stop.
     tab_stop: Memo<Option<K>>,
 ) -> impl IntoView {
-    let page = page();
-    let Cells { name, rest } = row.key.cells(page);
-    let subject = row.key.subject(page).map(|(subject, _)| subject);
+    let cx: Context = context();
+    let Cells { name, rest } = row.key.cells(cx);
+    let subject = row.key.subject(cx).map(|(subject, _)| subject);
     let has_menu = subject.is_some();
-    let selected = memo(move || subject.is_some() && page.selected.with(|it| *it == subject));
+    let selected = memo(move || subject.is_some() && cx.selected.with(|it| *it == subject));
     let key = StoredValue::new(row.key.clone());
     let tab =
         move || key.with_value(|key| tab_stop.with(|tab_stop| tab_stop.as_ref() == Some(key)));
@@ -125,8 +125,8 @@ fn GridRow<K: RowKey>(
         toggle(closed, key.get_value());
     };
     let open_menu = move |event: MouseEvent| {
-        if let Some((subject, name)) = key.get_value().subject(page) {
-            open_context_menu(page, &event, &subject, &name);
+        if let Some((subject, name)) = key.get_value().subject(cx) {
+            open_context_menu(cx, &event, &subject, &name);
         }
     };
     // Keyboard users open the menu on the row itself.
@@ -155,7 +155,7 @@ fn GridRow<K: RowKey>(
             aria-expanded=row.open.map(|open| open.to_string())
             aria-selected=move || selected.get().to_string()
             on:focus=move |_| focused.set(Some(key.get_value()))
-            on:click=move |_| select(page, closed, key.get_value())
+            on:click=move |_| select(cx, closed, key.get_value())
             on:contextmenu=open_menu
         >
             <td class="treegrid__cell">

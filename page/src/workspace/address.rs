@@ -7,10 +7,10 @@
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 
+use super::WorkspaceContext;
 use super::document::terminal_input;
 use super::open::OnOpened;
 use super::{Workspace, alerts};
-use crate::page::Page;
 use crate::storage::{TAB, new_session, random};
 use crate::url;
 use orrery_i18n::workspace;
@@ -68,20 +68,20 @@ fn href() -> String {
 }
 
 /// Returns the session to open on page load, if the address refers to one.
-pub async fn initial_session(page: Page) -> Option<Session> {
-    if page.mode.is_embed() {
+pub async fn initial_session(cx: WorkspaceContext) -> Option<Session> {
+    if cx.mode.is_embed() {
         return None;
     }
     let state = url::state().as_string().or(take_remembered_state());
-    locate(page, &state.unwrap_or_default()).await
+    locate(cx, &state.unwrap_or_default()).await
 }
 
 /// Returns the newest state of the session of the history entry that has `state`.
-async fn locate(page: Page, state: &str) -> Option<Session> {
+async fn locate(cx: WorkspaceContext, state: &str) -> Option<Session> {
     let hash = url::document().unwrap_or_default();
     let tab_name = hash.strip_prefix(TAB_PREFIX);
     let stored_id = hash.strip_prefix(STORED_PREFIX);
-    let attempt = example_name(&hash).and_then(|name| untrack(|| page.learn.exam.attempt(&name)));
+    let attempt = example_name(&hash).and_then(|name| untrack(|| cx.learn.exam.attempt(&name)));
     let entry = attempt.or_else(|| Entry::parse(state));
     let has_document = !hash.is_empty() && tab_name.or(stored_id).is_none();
     let mut linked = has_document.then(|| new_session(hash.clone()));
@@ -90,26 +90,26 @@ async fn locate(page: Page, state: &str) -> Option<Session> {
     }
     let stored = match stored_id.or(entry.as_ref().map(|entry| entry.id.as_str())) {
         Some(id) => {
-            page.sessions.sync().await;
-            page.sessions.read(id).await
+            cx.sessions.sync().await;
+            cx.sessions.read(id).await
         }
-        None => migrate(page, tab_name.unwrap_or(state)),
+        None => migrate(cx, tab_name.unwrap_or(state)),
     };
-    let lang = page.lang.try_get_untracked()?;
+    let lang = cx.lang.try_get_untracked()?;
     match (linked, stored) {
         // The write to the store has failed, and only the address has these edits.
         (Some(linked), Some(stored))
             if stored.entry.verdict(Some(&linked.entry)) != Verdict::Store =>
         {
-            page.sessions.put(linked.clone());
+            cx.sessions.put(linked.clone());
             Some(linked)
         }
         (_, Some(stored)) => Some(stored),
         (linked, None) => {
             if tab_name.is_some() {
-                page.toasts.offer(workspace::SAVED_IN_OTHER_TAB[lang], None);
+                cx.toasts.offer(workspace::SAVED_IN_OTHER_TAB[lang], None);
             } else if stored_id.is_some() {
-                alerts::report_missing(page);
+                alerts::report_missing(cx);
             }
             linked
         }
@@ -117,10 +117,10 @@ async fn locate(page: Page, state: &str) -> Option<Session> {
 }
 
 /// Adds the document to the store that a version up to 0.9.2 kept in this tab under `name`.
-fn migrate(page: Page, name: &str) -> Option<Session> {
+fn migrate(cx: WorkspaceContext, name: &str) -> Option<Session> {
     let mut session = new_session(TAB.find(name).filter(|text| text.starts_with("s1."))?);
     session.entry.note_edit(random());
-    page.sessions.put(session.clone());
+    cx.sessions.put(session.clone());
     Some(session)
 }
 
@@ -129,7 +129,7 @@ impl Workspace {
     pub(super) fn open_initial(self, session: Option<Session>) {
         let Some(session) = session else { return tag(&self.entry.get_untracked()) };
         if terminal_input().is_some_and(|input| !input.value().is_empty()) {
-            self.page.workspace.note_change();
+            self.cx.workspace.note_change();
         }
         let step = url::param("step");
         // A reload returns to where the user is by then.
@@ -141,9 +141,9 @@ impl Workspace {
 
     /// Goes to the step of a narrated lesson that has this number, from 1.
     pub(super) fn go_to_step(self, number: &str) {
-        let is_narrated = !self.page.mode.is_interactive();
+        let is_narrated = !self.cx.mode.is_interactive();
         if let (Ok(number @ 1..), true) = (number.parse::<usize>(), is_narrated) {
-            untrack(|| self.page.send(Intent::Player(PlayerAction::GoTo(number - 1))));
+            untrack(|| self.cx.send(Intent::Player(PlayerAction::GoTo(number - 1))));
         }
     }
 
@@ -160,24 +160,24 @@ impl Workspace {
 
     /// Handles navigation to a history entry, or to a link pasted into the address bar.
     pub(super) fn on_popstate(self) {
-        let page = self.page;
+        let cx = self.cx;
         let params = url::read();
-        page.centre.set(params.centre);
-        page.layout.as_table.set(params.table);
-        page.learn.is_open.set(params.learn.is_some());
-        params.learn.into_iter().for_each(|path| page.learn.path.set(path));
+        cx.centre.set(params.centre);
+        cx.layout.as_table.set(params.table);
+        cx.learn.is_open.set(params.learn.is_some());
+        params.learn.into_iter().for_each(|path| cx.learn.path.set(path));
         let state = url::state().as_string().unwrap_or_default();
         let is_same = Entry::parse(&state).is_some_and(|entry| entry.id == self.id());
         let is_anchor = state.is_empty() && url::document().is_none();
         if is_anchor || is_same && !self.opening.get_untracked() {
             // This is another view of the same cluster, whose entry lacks the latest changes.
-            return page.workspace.note_change();
+            return cx.workspace.note_change();
         }
-        let has_changes = page.workspace.change_count.get_untracked() > 0;
+        let has_changes = cx.workspace.change_count.get_untracked() > 0;
         let previous = self.leave();
         let is_current = self.begin_request();
         spawn_local(async move {
-            let session = locate(page, &state).await;
+            let session = locate(cx, &state).await;
             let notify = move || {
                 self.offer_undo(&workspace::LINK_OPENED, &workspace::BACK_TO_MINE, previous)
             };
@@ -202,7 +202,7 @@ impl Workspace {
         url::set(&format!("{path}{query}"), &state.into(), true);
         url::write(&[("scene", None)], false);
         // The new entry's URL has no document yet.
-        self.page.workspace.note_change();
+        self.cx.workspace.note_change();
     }
 }
 

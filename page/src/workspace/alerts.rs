@@ -5,9 +5,9 @@ use std::sync::Arc;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 
+use super::WorkspaceContext;
 use super::{Workspace, address, files};
 use crate::derived::memo;
-use crate::page::Page;
 use crate::storage::{Conflict, StorageError, new_session};
 use crate::toasts::ToastAction;
 use crate::url;
@@ -17,40 +17,40 @@ use orrery_i18n::{sessions as texts, workspace};
 pub const UNCLEARED: &str = "uncleared";
 
 /// Says why a stored session was not found.
-pub fn report_missing(page: Page) {
-    let text = match page.sessions.error.get_untracked() {
+pub fn report_missing(cx: WorkspaceContext) {
+    let text = match cx.sessions.error.get_untracked() {
         Some(StorageError::Blocked) => texts::BLOCKED,
         _ => texts::NOT_ON_THIS_DEVICE,
     };
-    page.toasts.offer(text[page.lang.get_untracked()], None);
+    cx.toasts.offer(text[cx.lang.get_untracked()], None);
 }
 
 impl Workspace {
     pub(super) fn start_alerts(self) {
-        let page = self.page;
+        let cx = self.cx;
         if url::param(UNCLEARED) == "1" {
             url::write(&[(UNCLEARED, None)], false);
-            page.toasts.warn(texts::CLEAR_INCOMPLETE[page.lang.get_untracked()], None);
+            cx.toasts.warn(texts::CLEAR_INCOMPLETE[cx.lang.get_untracked()], None);
         }
         let warning = memo(move || self.storage_warning());
         Effect::new(move |shown: Option<Option<u64>>| {
-            shown.flatten().into_iter().for_each(|toast| page.toasts.dismiss(toast));
+            shown.flatten().into_iter().for_each(|toast| cx.toasts.dismiss(toast));
             let (text, _) = warning.get()?;
             let save: ToastAction = (&workspace::SAVE_FILE, Arc::new(move || self.save_unsaved()));
-            Some(page.toasts.warn(text, Some(save)))
+            Some(cx.toasts.warn(text, Some(save)))
         });
         Effect::new(move || {
-            let Some(conflict) = page.sessions.last_conflict.get() else { return };
+            let Some(conflict) = cx.sessions.last_conflict.get() else { return };
             let swap = Arc::new(move || self.use_copy(conflict.clone()));
             let swap: ToastAction = (&texts::USE_COPY, swap);
-            page.toasts.warn(texts::CONFLICT[page.lang.get_untracked()], Some(swap));
+            cx.toasts.warn(texts::CONFLICT[cx.lang.get_untracked()], Some(swap));
         });
     }
 
     /// Returns the warning about unsaved work, and a number that changes when it is due again.
     fn storage_warning(self) -> Option<(&'static str, usize)> {
-        let sessions = self.page.sessions;
-        let lang = self.page.lang.get();
+        let sessions = self.cx.sessions;
+        let lang = self.cx.lang.get();
         let error = sessions.error.get()?;
         sessions.entries.track();
         let unsaved = sessions.unsaved();
@@ -64,7 +64,7 @@ impl Workspace {
 
     /// Downloads a file for each session that the store lacks.
     fn save_unsaved(self) {
-        for session in self.page.sessions.unsaved() {
+        for session in self.cx.sessions.unsaved() {
             match session.entry.id == self.id() {
                 true => files::save(self),
                 false => files::save_script(&session.document),
@@ -74,9 +74,9 @@ impl Workspace {
 
     /// Opens the stored state of the session on screen, if another tab has edited it.
     pub(super) fn follow_store(self) {
-        let page = self.page;
+        let cx = self.cx;
         let Some(own) = self.entry.try_get_untracked() else { return };
-        let Some(stored) = untrack(|| page.sessions.entry(&own.id)) else { return };
+        let Some(stored) = untrack(|| cx.sessions.entry(&own.id)) else { return };
         if own.version.includes(&stored.version) {
             return self.entry.update(|entry| {
                 entry.was_stored = stored.was_stored && stored.version == own.version;
@@ -93,7 +93,7 @@ impl Workspace {
         self.read_stored(own.id, move |session| {
             let notify = move || {
                 if !has_conflict {
-                    page.toasts.offer(texts::CAUGHT_UP[page.lang.get_untracked()], None);
+                    cx.toasts.offer(texts::CAUGHT_UP[cx.lang.get_untracked()], None);
                 }
             };
             self.open_in_place(session, Some(Box::new(notify)));
@@ -102,15 +102,15 @@ impl Workspace {
 
     /// Goes on with the work that a conflict has set aside.
     fn use_copy(self, conflict: Conflict) {
-        let stored = untrack(|| self.page.sessions.entry(&conflict.id));
-        if stored.is_none_or(|it| it.is_exam && !self.page.learn.is_running_attempt(&it)) {
+        let stored = untrack(|| self.cx.sessions.entry(&conflict.id));
+        if stored.is_none_or(|it| it.is_exam && !self.cx.learn.is_running_attempt(&it)) {
             // An attempt does not change after its exam has ended.
             return self.open_stored(conflict.copy_id);
         }
         self.leave();
         let is_current = self.begin_request();
         spawn_local(async move {
-            match self.page.sessions.swap(&conflict).await {
+            match self.cx.sessions.swap(&conflict).await {
                 _ if !is_current() => {}
                 Some(session) => self.open_in_new_entry(session),
                 None => self.cancel_request(),

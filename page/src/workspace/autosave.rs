@@ -13,10 +13,10 @@ use leptos::prelude::*;
 use leptos::task::spawn_local;
 use smol_str::SmolStr;
 
+use super::WorkspaceContext;
 use super::{Workspace, WorkspaceState, address};
 use crate::derived::distinct;
 use crate::dom;
-use crate::page::Page;
 use crate::storage::{StorageError, new_session, random};
 use orrery_sessions::{Entry, Session};
 use orrery_ui_model::intent::Intent;
@@ -36,8 +36,8 @@ pub struct Autosave {
 
 impl Autosave {
     /// Returns the state of the first cluster. The user may have typed before the engine loaded.
-    pub fn initial(page: Page) -> Self {
-        let files = page.editor.first_file.get_value().map(|file| (file.name, file.text));
+    pub fn initial(cx: WorkspaceContext) -> Self {
+        let files = cx.editor.first_file.get_value().map(|file| (file.name, file.text));
         Self { writer: random(), files: files.into_iter().collect(), timer: None }
     }
 }
@@ -87,15 +87,15 @@ impl WorkspaceState {
 impl Workspace {
     /// Starts saving changes automatically.
     pub(super) fn start_autosave(self) {
-        let page = self.page;
+        let cx = self.cx;
         // Save when typing stops, playback pauses or a seek completes.
-        let clock = page.store.clock;
+        let clock = cx.store.clock;
         let state = distinct(move || {
             clock.with(|clock| (clock.playing, clock.booting, clock.seeking_percent.is_some()))
         });
         Effect::new(move || {
-            page.workspace.change_count.track();
-            page.editor.files.track();
+            cx.workspace.change_count.track();
+            cx.editor.files.track();
             state.track();
             self.opening.track();
             self.schedule_save();
@@ -103,11 +103,11 @@ impl Workspace {
         // A command is stored as soon as it is answered. Stored any earlier, one that crashes the
         // engine would do so again after each reload.
         Effect::new(move || {
-            let shell = page.store.shells.latest();
+            let shell = cx.store.shells.latest();
             shell.lines.track();
-            let is_answered = !shell.busy.get() && page.engine.queued.with(Vec::is_empty);
-            if is_answered && page.workspace.unsaved_edit.with_value(Option::is_some) {
-                untrack(|| match page.sessions.error.get() {
+            let is_answered = !shell.busy.get() && cx.engine.queued.with(Vec::is_empty);
+            if is_answered && cx.workspace.unsaved_edit.with_value(Option::is_some) {
+                untrack(|| match cx.sessions.error.get() {
                     // Only the address can keep it.
                     Some(_) => self.save(),
                     None => drop(self.store()),
@@ -115,7 +115,7 @@ impl Workspace {
             }
         });
         // The terminal's input is a native element whose text is in no signal.
-        self.listen("input", |workspace| workspace.page.workspace.note_change());
+        self.listen("input", |workspace| workspace.cx.workspace.note_change());
         self.listen("focusout", Self::flush);
         // The address bar is about to be read.
         self.listen("blur", Self::flush);
@@ -123,12 +123,12 @@ impl Workspace {
         self.listen("visibilitychange", |workspace| {
             workspace.save();
             // A phone may end a hidden tab without another event.
-            workspace.page.sessions.write_journal();
+            workspace.cx.sessions.write_journal();
             workspace.sync();
         });
         self.listen("pagehide", |workspace| _ = workspace.prepare_to_unload());
         dom::listen("beforeunload", move |event: web_sys::Event| {
-            if !page.sessions.is_closed() {
+            if !cx.sessions.is_closed() {
                 address::remember_state();
             }
             if !self.prepare_to_unload() {
@@ -139,7 +139,7 @@ impl Workspace {
 
     /// Saves synchronously. Returns whether the user can leave without being asked.
     fn prepare_to_unload(self) -> bool {
-        let sessions = self.page.sessions;
+        let sessions = self.cx.sessions;
         self.store();
         let is_blocked = sessions.error.get_untracked() == Some(StorageError::Blocked);
         // Without storage, the user relies on the address, and has been told so.
@@ -169,10 +169,10 @@ impl Workspace {
 
     /// Saves the session to the store and the address, if the user has changed anything.
     fn save(self) {
-        let is_seeking = self.page.store.clock.with_untracked(|it| it.seeking_percent.is_some());
+        let is_seeking = self.cx.store.clock.with_untracked(|it| it.seeking_percent.is_some());
         let Some(session) = (!is_seeking).then(|| self.store()).flatten() else { return };
         // An address that only names the session must not replace one that holds an older state.
-        let is_storable = self.page.sessions.error.with_untracked(Option::is_none);
+        let is_storable = self.cx.sessions.error.with_untracked(Option::is_none);
         // The history entry may already be that of the session that is opening.
         if (is_storable || address::fits(&session)) && !self.opening.get_untracked() {
             address::write(&session);
@@ -181,19 +181,19 @@ impl Workspace {
 
     /// Saves the session to the store and returns it, if the user has changed anything.
     pub fn store(self) -> Option<Session> {
-        let page = self.page;
-        let is_changed = page.workspace.change_count.get_untracked() > 0 || self.has_edited_files();
+        let cx = self.cx;
+        let is_changed = cx.workspace.change_count.get_untracked() > 0 || self.has_edited_files();
         if !is_changed
             || self.is_reviewing_attempt()
-            || page.mode.is_embed()
-            || page.sessions.is_closed()
+            || cx.mode.is_embed()
+            || cx.sessions.is_closed()
         {
             return None;
         }
         let document = self.saveable_document()?.hash;
         let session = Session { entry: self.next_entry(), document };
         self.entry.set(session.entry.clone());
-        page.sessions.put(session.clone());
+        cx.sessions.put(session.clone());
         self.sync();
         Some(session)
     }
@@ -202,33 +202,33 @@ impl Workspace {
     /// moment.
     fn is_reviewing_attempt(self) -> bool {
         self.entry.with_untracked(|entry| entry.is_exam)
-            && self.page.store.clock.with_untracked(|clock| clock.is_rewound())
-            && self.page.workspace.unsaved_edit.with_value(Option::is_none)
+            && self.cx.store.clock.with_untracked(|clock| clock.is_rewound())
+            && self.cx.workspace.unsaved_edit.with_value(Option::is_none)
             && !self.has_edited_files()
     }
 
     /// Returns the entry under which the session is saved now.
     fn next_entry(self) -> Entry {
-        let page = self.page;
-        let player = page.store.interactive.get_untracked();
+        let cx = self.cx;
+        let player = cx.store.interactive.get_untracked();
         // A hand-in is someone else's attempt.
         let own = player.as_ref().filter(|it| it.learner.is_empty());
         let lesson = own.map(|it| it.id.to_string()).unwrap_or_default();
         let mut entry = self.entry.get_untracked();
         // An attempt stays as it was when the user left its lesson, or when its exam ended.
         let has_left = !entry.lesson.is_empty() && entry.lesson != lesson;
-        if has_left || entry.is_exam && !page.learn.is_running_attempt(&entry) {
+        if has_left || entry.is_exam && !cx.learn.is_running_attempt(&entry) {
             entry = new_session(String::new()).entry;
         }
-        let edit = page.workspace.unsaved_edit.try_update_value(Option::take).flatten();
+        let edit = cx.workspace.unsaved_edit.try_update_value(Option::take).flatten();
         if edit.is_some() || self.has_edited_files() {
             entry.note_edit(self.autosave.with_value(|autosave| autosave.writer));
             self.remember_files();
         }
-        let shown = page.store.lesson.get_untracked();
-        let title = shown.map(|it| it.title[page.lang.get_untracked()].clone());
+        let shown = cx.store.lesson.get_untracked();
+        let title = shown.map(|it| it.title[cx.lang.get_untracked()].clone());
         let title = title.or_else(|| {
-            page.store.tutorial.source.with_untracked(|it| Some(it.as_ref()?.title.clone()))
+            cx.store.tutorial.source.with_untracked(|it| Some(it.as_ref()?.title.clone()))
         });
         Entry {
             // The later of two saves must win, also after the clock was set back.
@@ -242,7 +242,7 @@ impl Workspace {
 
     /// Returns the editor's files that are not empty.
     fn sorted_files(self) -> Vec<(SmolStr, String)> {
-        let mut files = self.page.editor.files.all();
+        let mut files = self.cx.editor.files.all();
         files.retain(|(_, text)| !text.is_empty());
         orrery_view::order::sort_by(&mut files, |(a, _), (b, _)| a.cmp(b));
         files
@@ -256,7 +256,7 @@ impl Workspace {
     /// Writes what is pending, and then follows what other tabs have stored.
     pub(super) fn sync(self) {
         spawn_local(async move {
-            self.page.sessions.sync().await;
+            self.cx.sessions.sync().await;
             self.follow_store();
         });
     }
@@ -279,7 +279,7 @@ impl Workspace {
             let document = self.saveable_document()?.hash;
             Some(Session { entry: self.entry.get_untracked(), document })
         })?;
-        self.page.workspace.change_count.set(0);
+        self.cx.workspace.change_count.set(0);
         Some(session)
     }
 }

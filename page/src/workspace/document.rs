@@ -20,12 +20,12 @@ impl Workspace {
     /// Returns whether the engine is booting a cluster, has been given another document, or has yet
     /// to replace a recording.
     fn is_loading(self) -> bool {
-        let store = self.page.store;
+        let store = self.cx.store;
         let has_document = self.opening.get() && self.arriving.with_value(Option::is_some);
         has_document
             || store.clock.with(|it| it.booting)
             || store.loading.get().is_some()
-            || self.page.engine.shows_recording.get()
+            || self.cx.engine.shows_recording.get()
     }
 
     /// Returns the document to save, or `None` while the engine loads, and after a panic.
@@ -35,23 +35,23 @@ impl Workspace {
 
     /// Returns the number of a recorded lesson's step, from 1. It is all that there is to save.
     pub fn recorded_step(self) -> Option<usize> {
-        let lesson = self.page.store.lesson.get_untracked()?;
-        self.page.engine.shows_recording.get_untracked().then_some(lesson.current + 1)
+        let lesson = self.cx.store.lesson.get_untracked()?;
+        self.cx.engine.shows_recording.get_untracked().then_some(lesson.current + 1)
     }
 
     /// Serializes the current session and stores it for the crash page.
     pub fn document(self) -> SavedSession {
-        let saved = self.document_at(OpenAt::Resume, self.page.selected.get_untracked());
+        let saved = self.document_at(OpenAt::Resume, self.cx.selected.get_untracked());
         panic::remember("report", &saved.script);
         saved
     }
 
     /// Serializes the session so that it opens at `start_at`, with this selection.
     pub fn document_at(self, start_at: OpenAt, selected: Option<Subject>) -> SavedSession {
-        let page = self.page;
+        let cx = self.cx;
         // The active file comes first.
-        let mut drafts = page.editor.files.all();
-        let active = page.editor.active_file();
+        let mut drafts = cx.editor.files.all();
+        let active = cx.editor.active_file();
         orrery_view::order::sort_by_key(&mut drafts, |draft| active.as_ref() != Some(draft));
         let drafts = drafts.into_iter().map(|(name, text)| FileView { name, text }).collect();
         let extras = document::Workspace {
@@ -60,13 +60,13 @@ impl Workspace {
             selected,
             ..document::Workspace::default()
         };
-        page.engine.with_host(|host| host.save(&extras, start_at))
+        cx.engine.with_host(|host| host.save(&extras, start_at))
     }
 
     /// Serializes the open lesson with the learner's name, and without unsaved text.
     pub fn hand_in(self, learner: String) -> SavedSession {
         let extras = document::Workspace { learner, ..document::Workspace::default() };
-        self.page.engine.with_host(|host| host.save(&extras, OpenAt::Current))
+        self.cx.engine.with_host(|host| host.save(&extras, OpenAt::Current))
     }
 }
 

@@ -18,8 +18,9 @@ use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::Closure;
 
 use super::Workspace;
+use super::WorkspaceContext;
 use crate::dom::{self, await_promise, call, get};
-use crate::page::{Dialog, LayoutPanel, Page};
+use crate::page::{Dialog, LayoutPanel};
 use crate::teaching::open_grades;
 use orrery_i18n::{course, workspace};
 use orrery_ui_model::intent::Intent;
@@ -51,19 +52,19 @@ pub fn save(workspace: Workspace) {
 
 /// Opens a lesson in the editor whose task is what the user has just done.
 pub fn make_lesson(workspace: Workspace) {
-    let page = workspace.page;
-    page.send(Intent::MakeLesson(page.lang.get_untracked()));
-    page.focus_editor(Caret { line: 1, col: 1 });
+    let cx = workspace.cx;
+    cx.send(Intent::MakeLesson(cx.lang.get_untracked()));
+    cx.focus_editor(Caret { line: 1, col: 1 });
 }
 
 /// Leaves the lesson that was opened from files, and opens those in the editor.
 pub fn edit_lesson(workspace: Workspace) {
-    let page = workspace.page;
+    let cx = workspace.cx;
     let files = workspace.opened_lesson();
-    crate::player::act(page, PlayerAction::Leave);
-    files.into_iter().for_each(|(name, text)| page.editor.files.open(name, text));
-    page.workspace.note_edit();
-    page.focus_editor(Caret { line: 1, col: 1 });
+    crate::player::act(cx.to(), PlayerAction::Leave);
+    files.into_iter().for_each(|(name, text)| cx.editor.files.open(name, text));
+    cx.workspace.note_edit();
+    cx.focus_editor(Caret { line: 1, col: 1 });
 }
 
 /// Downloads `script` as a file.
@@ -161,7 +162,7 @@ fn dirs_with(files: &[NamedFile], names: &[&str]) -> Vec<String> {
 
 /// Opens files, reporting stray binary, oversized and surplus ones in a single toast.
 async fn open(workspace: Workspace, files: Vec<NamedFile>) {
-    let page = workspace.page;
+    let cx = workspace.cx;
     let mut rejected = Vec::new();
     let mut texts = BTreeMap::new();
     let charts = dirs_with(&files, &INDEXES[..1]);
@@ -179,16 +180,16 @@ async fn open(workspace: Workspace, files: Vec<NamedFile>) {
         legacy_texts.extend(read.as_deref().and_then(decode_legacy).map(|it| (name.clone(), it)));
         texts.insert(name, text);
     }
-    let is_grading = page.dialog.with_untracked(|it| *it == Some(Dialog::Grades));
+    let is_grading = cx.dialog.with_untracked(|it| *it == Some(Dialog::Grades));
     if is_grading || texts.iter().any(|(name, text)| HandIn::is_in(name, text)) {
         texts.extend(legacy_texts);
         // A file that cannot be read gets a row with an error.
         let unread = rejected.into_iter().map(|name| (name, String::new()));
         let files = texts.into_iter().chain(unread).map(|(name, text)| (name.into(), text));
-        return open_grades(page, files.collect());
+        return open_grades(cx.to(), files.collect());
     }
     for (_, text) in texts.extract_if(.., |_, text| text.starts_with(progress::HEADER)) {
-        open_progress(page, &text);
+        open_progress(cx, &text);
     }
     // A script's narration may be in sibling files, which are not opened in the editor.
     let narration_files = RefCell::new(BTreeSet::new());
@@ -211,15 +212,14 @@ async fn open(workspace: Workspace, files: Vec<NamedFile>) {
             let token = token(&name);
             // Helm would also render a numbered copy, so a chart replaces its files.
             match charts.iter().any(|dir| name.starts_with(dir)) {
-                true => page.editor.files.put(token, text),
-                false => page.editor.files.open(token, text),
+                true => cx.editor.files.put(token, text),
+                false => cx.editor.files.open(token, text),
             }
-            page.show_panel(LayoutPanel::Editor);
+            cx.show_panel(LayoutPanel::Editor);
         }
     }
     if !rejected.is_empty() {
-        page.toasts
-            .offer(&workspace::files_rejected(&rejected).plain(page.lang.get_untracked()), None);
+        cx.toasts.offer(&workspace::files_rejected(&rejected).plain(cx.lang.get_untracked()), None);
     }
 }
 
@@ -229,10 +229,10 @@ fn token(name: &str) -> SmolStr {
 }
 
 /// Adds the progress in a file to the learner's own.
-fn open_progress(page: Page, text: &str) {
-    let lang = page.lang.get_untracked();
+fn open_progress(cx: WorkspaceContext, text: &str) {
+    let lang = cx.lang.get_untracked();
     let parsed = Progress::parse(text);
-    page.toasts.offer(
+    cx.toasts.offer(
         if parsed.is_some() {
             course::PROGRESS_OPENED[lang]
         } else {
@@ -240,9 +240,7 @@ fn open_progress(page: Page, text: &str) {
         },
         None,
     );
-    parsed
-        .into_iter()
-        .for_each(|other| page.learn.update_progress(|progress| progress.merge(other)));
+    parsed.into_iter().for_each(|other| cx.learn.update_progress(|progress| progress.merge(other)));
 }
 
 fn is_script(name: &str, text: &str) -> bool {

@@ -28,9 +28,10 @@ mod resume;
 use leptos::prelude::*;
 use smol_str::SmolStr;
 
-use super::page::{Centre, Dialog, Page};
+use super::page::{Centre, Dialog};
 use super::storage::new_session;
 use super::widgets::menu::{Group, Item};
+use crate::context::feature_context;
 use crate::teaching::open_grades;
 use autosave::Autosave;
 use open::OnOpened;
@@ -43,6 +44,16 @@ pub use files::{pick, save_script};
 pub use new_cluster::NewClusterDialog;
 pub use recent::recent_dialog;
 pub use resume::{Driver, may_play_recording};
+
+feature_context! {
+    WorkspaceContext {
+        workspace: WorkspaceState,
+        editor: crate::editor::EditorState,
+        engine: crate::engine::Engine,
+        learn: crate::learn::LearnState,
+        sessions: crate::storage::SessionStore,
+    }
+}
 
 /// What there is to save. The user can act before the engine has loaded.
 #[derive(Clone, Copy, Default)]
@@ -74,7 +85,7 @@ impl WorkspaceState {
 /// Saves and restores the page's session.
 #[derive(Clone, Copy)]
 pub struct Workspace {
-    pub page: Page,
+    pub cx: WorkspaceContext,
     /// The entry of the session on screen.
     pub entry: RwSignal<Entry>,
     autosave: StoredValue<Autosave>,
@@ -98,11 +109,11 @@ pub struct Workspace {
 }
 
 /// Opens the session that the address refers to, and starts saving the user's changes.
-pub fn start(page: Page, initial: Option<Session>) {
+pub fn start(cx: WorkspaceContext, initial: Option<Session>) {
     let workspace = Workspace {
-        page,
+        cx,
         entry: RwSignal::new(new_session(String::new()).entry),
-        autosave: StoredValue::new(Autosave::initial(page)),
+        autosave: StoredValue::new(Autosave::initial(cx)),
         opening: RwSignal::default(),
         arriving: StoredValue::default(),
         requested: StoredValue::default(),
@@ -113,9 +124,9 @@ pub fn start(page: Page, initial: Option<Session>) {
         embed_name: StoredValue::default(),
         driver: StoredValue::new(Driver::Nobody),
     };
-    page.workspace.started.set(Some(workspace));
+    cx.workspace.started.set(Some(workspace));
     workspace.apply_opened();
-    if page.mode.is_embed() {
+    if cx.mode.is_embed() {
         workspace.open_embed();
     } else {
         workspace.open_initial(initial);
@@ -134,7 +145,7 @@ impl Workspace {
     /// Returns the files from which the lesson on screen was opened; none for any other session.
     pub fn opened_lesson(self) -> Vec<(SmolStr, String)> {
         let (id, files) = self.lesson_files.get_value();
-        if id == self.id() && untrack(|| self.page.mode.has_lesson()) { files } else { Vec::new() }
+        if id == self.id() && untrack(|| self.cx.mode.has_lesson()) { files } else { Vec::new() }
     }
 
     fn listen(self, event: &str, handler: fn(Self)) {
@@ -144,27 +155,25 @@ impl Workspace {
 
 /// Returns the menu items that open files and sessions.
 pub fn open_items(workspace: Workspace) -> Vec<Item> {
-    let page = workspace.page;
-    let lang = page.lang.get_untracked();
+    let cx = workspace.cx;
+    let lang = cx.lang.get_untracked();
     vec![
         Item::new(workspace::OPEN_FILES[lang], move || files::pick(workspace)),
-        Item::new(sessions::RECENT_MENU[lang], move || page.dialog.set(Some(Dialog::Recent))),
+        Item::new(sessions::RECENT_MENU[lang], move || cx.dialog.set(Some(Dialog::Recent))),
     ]
 }
 
 /// Returns the menu's groups for files and for teachers.
 pub fn menu(workspace: Workspace) -> [Group; 2] {
-    let page = workspace.page;
-    let lang = page.lang.get_untracked();
+    let cx = workspace.cx;
+    let lang = cx.lang.get_untracked();
     let mut file = open_items(workspace);
     file.push(Item::new(workspace::SAVE_FILE[lang], move || files::save(workspace)));
-    file.push(Item::new(chrome::PORTABLE[lang], move || {
-        page.dialog.set(Some(Dialog::ExportImport))
-    }));
+    file.push(Item::new(chrome::PORTABLE[lang], move || cx.dialog.set(Some(Dialog::ExportImport))));
     let mut teaching = vec![
         Item::new(course::MAKE_LESSON[lang], move || files::make_lesson(workspace)),
-        Item::new(teaching::SCORM_MENU[lang], move || page.dialog.set(Some(Dialog::Scorm))),
-        Item::new(teaching::GRADE_MENU[lang], move || open_grades(page, Vec::new())),
+        Item::new(teaching::SCORM_MENU[lang], move || cx.dialog.set(Some(Dialog::Scorm))),
+        Item::new(teaching::GRADE_MENU[lang], move || open_grades(cx.to(), Vec::new())),
     ];
     if !workspace.opened_lesson().is_empty() {
         teaching

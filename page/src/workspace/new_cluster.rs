@@ -35,17 +35,17 @@ const KINDS: [MachineKind; 4] = [
 /// The form for a new cluster: masters, workers, worker size, zones, network, machines and runtime.
 #[component]
 pub fn NewClusterDialog(workspace: Workspace) -> impl IntoView {
-    let page = workspace.page;
-    let masters = RwSignal::new(untrack(|| page.store.masters.len()));
-    let workers = RwSignal::new(untrack(|| page.store.workers_count()) as u32);
+    let cx = workspace.cx;
+    let masters = RwSignal::new(untrack(|| cx.store.masters.len()));
+    let workers = RwSignal::new(untrack(|| cx.store.workers_count()) as u32);
     let [size, zones, network, kind, runtime] = [0, 1, 1, 0, 0].map(RwSignal::new);
-    let close = move || page.dialog.set(None);
+    let close = move || cx.dialog.set(None);
     let has_stand_ins = memo(move || workers.get() > NewCluster::KUBELETS_MAX.into());
     let workers_max = workers_that_fit();
     let refusal = move || {
         let megabytes = workers.get() * NewCluster::WORKER_KILOBYTES / 1000;
         (workers.get() > workers_max)
-            .then(|| overview::too_many_workers(megabytes, workers_max).text(page.lang.get()))
+            .then(|| overview::too_many_workers(megabytes, workers_max).text(cx.lang.get()))
     };
     let is_refused = Signal::derive(move || refusal().is_some());
     let create = move || {

@@ -31,9 +31,9 @@ impl Workspace {
     /// Applies the result of each open: restores the files and the half-typed line, and reports
     /// errors.
     pub fn apply_opened(self) {
-        let page = self.page;
+        let cx = self.cx;
         Effect::new(move || {
-            let Some(mut opened) = page.workspace.opened.get() else {
+            let Some(mut opened) = cx.workspace.opened.get() else {
                 return;
             };
             self.opening.set(false);
@@ -42,54 +42,54 @@ impl Workspace {
             if opened.is_loaded {
                 self.before_lesson.set_value(None);
                 // A failed request of the previous cluster does not exist in this one.
-                if matches!(page.selected.get_untracked(), Some(Subject::Failure(..)))
-                    && page.store.inspector.with_untracked(Option::is_none)
+                if matches!(cx.selected.get_untracked(), Some(Subject::Failure(..)))
+                    && cx.store.inspector.with_untracked(Option::is_none)
                 {
-                    page.selected.set(None);
+                    cx.selected.set(None);
                 }
                 // Keep whatever the user typed while the document was loading.
-                let is_typed = page.workspace.change_count.get_untracked() > 0;
-                page.editor.files.clear(is_typed && self.has_edited_files());
+                let is_typed = cx.workspace.change_count.get_untracked() > 0;
+                cx.editor.files.clear(is_typed && self.has_edited_files());
                 if let Some(input) = terminal_input()
                     && (!is_typed || input.value().is_empty())
                 {
                     input.set_value(&opened.terminal_input);
                 }
             }
-            let is_empty = page.editor.active_file().is_none_or(|(_, text)| text.is_empty());
+            let is_empty = cx.editor.active_file().is_none_or(|(_, text)| text.is_empty());
             // The first example would overwrite a tutorial's file of the same name.
-            let is_led = page.mode.is_interactive() || untrack(|| page.store.tutorial.is_reading());
+            let is_led = cx.mode.is_interactive() || untrack(|| cx.store.tutorial.is_reading());
             if opened.files.is_empty() && is_empty && !is_led {
-                opened.files.extend(page.editor.first_file.get_value());
+                opened.files.extend(cx.editor.first_file.get_value());
             }
             // The file that `vi` waits for comes first, as its draft if it has one.
-            if let Some(file) = page.store.editing.get_untracked() {
+            if let Some(file) = cx.store.editing.get_untracked() {
                 let draft = opened.files.iter().position(|it| it.name == file.name);
                 let file = draft.map_or(file, |at| opened.files.remove(at));
                 opened.files.insert(0, file);
             }
             // Open in reverse, so that the first file ends up active.
             for FileView { name, text } in opened.files.into_iter().rev() {
-                page.editor.files.open(name, text);
+                cx.editor.files.open(name, text);
             }
             if let Some(entry) = arriving.filter(|_| opened.is_loaded) {
-                self.adopt(untrack(|| as_exam_attempt(page, entry)));
-                if !page.mode.is_embed() {
+                self.adopt(untrack(|| as_exam_attempt(cx.to(), entry)));
+                if !cx.mode.is_embed() {
                     self.sync();
                 }
             }
             match on_opened {
                 Some(on_opened) if opened.is_loaded => on_opened(),
                 // The open failed, so the current cluster must be saved again.
-                Some(_) => page.workspace.note_change(),
+                Some(_) => cx.workspace.note_change(),
                 None => {}
             }
             if let Some(error) = opened.error {
-                let text = document::open_error(&error, page.lang.get_untracked());
+                let text = document::open_error(&error, cx.lang.get_untracked());
                 match error {
                     // Every older link has this notice, so it must not cover the map for long.
-                    OpenError::ReplayDiffers(_) => notify(page, Notice::Text(text.into())),
-                    _ => page.toasts.offer(&text, None),
+                    OpenError::ReplayDiffers(_) => notify(*cx, Notice::Text(text.into())),
+                    _ => cx.toasts.offer(&text, None),
                 }
             }
         });
@@ -98,7 +98,7 @@ impl Workspace {
     /// Starts a request for another session. The result tells whether it is still the latest.
     pub(super) fn begin_request(self) -> impl Fn() -> bool {
         self.opening.set(true);
-        self.page.learn.awaited.set(None);
+        self.cx.learn.awaited.set(None);
         self.requested.update_value(|count| *count += 1);
         let request = self.requested.get_value();
         move || self.requested.try_get_value() == Some(request)
@@ -107,39 +107,39 @@ impl Workspace {
     /// Stops waiting for a download or for the store. The cluster stays.
     pub fn cancel_request(self) {
         self.requested.update_value(|count| *count += 1);
-        self.page.learn.awaited.set(None);
+        self.cx.learn.awaited.set(None);
         self.opening.set(false);
-        self.page.workspace.note_change();
+        self.cx.workspace.note_change();
     }
 
     /// Opens a session and calls `on_opened` if that succeeds.
     pub(super) fn open(self, mut session: Session, on_opened: Option<OnOpened>) {
-        let page = self.page;
+        let cx = self.cx;
         let is_current = self.begin_request();
         let name = example_name(&session.document).unwrap_or_default();
-        let attempt = untrack(|| page.learn.exam.attempt(&name)).filter(|_| !session.entry.is_exam);
-        let files = page.learn.lesson_files(&session.document);
-        let is_downloaded = files.is_empty() || page.learn.lesson_script(&files).is_some();
+        let attempt = untrack(|| cx.learn.exam.attempt(&name)).filter(|_| !session.entry.is_exam);
+        let files = cx.learn.lesson_files(&session.document);
+        let is_downloaded = files.is_empty() || cx.learn.lesson_script(&files).is_some();
         if is_downloaded && attempt.is_none() {
             return self.send_open(session, &files, on_opened);
         }
         spawn_local(async move {
             if let Some(entry) = attempt {
                 // A task of the running exam goes on where the candidate left it.
-                match page.sessions.read(&entry.id).await {
+                match cx.sessions.read(&entry.id).await {
                     _ if !is_current() => return,
                     Some(stored) => return self.send_open(stored, &[], on_opened),
                     None => session.entry = entry,
                 }
             }
             if !is_downloaded {
-                page.learn.awaited.set(Some(name));
+                cx.learn.awaited.set(Some(name));
                 // The progress is drawn over the map.
-                page.layout.panel.set(LayoutPanel::Centre);
-                page.learn.download_lesson(&files).await;
+                cx.layout.panel.set(LayoutPanel::Centre);
+                cx.learn.download_lesson(&files).await;
             }
             if is_current() {
-                page.learn.awaited.set(None);
+                cx.learn.awaited.set(None);
                 self.send_open(session, &files, on_opened);
             }
         });
@@ -150,14 +150,14 @@ impl Workspace {
         // The user may have gone on working during a download.
         self.store();
         self.opening.set(true);
-        let is_exam = session.entry.is_exam && self.page.learn.is_running_attempt(&session.entry);
+        let is_exam = session.entry.is_exam && self.cx.learn.is_running_attempt(&session.entry);
         self.arriving.set_value(Some(session.entry));
         self.on_opened.set_value(on_opened);
-        let script = self.page.learn.lesson_script(files).map(|script| format!("\n{script}"));
-        self.page.send(Intent::Open(session.document + &script.unwrap_or_default()));
+        let script = self.cx.learn.lesson_script(files).map(|script| format!("\n{script}"));
+        self.cx.send(Intent::Open(session.document + &script.unwrap_or_default()));
         if is_exam {
             // Sent any later, it would let the first results of the checks show.
-            self.page.send(Intent::Player(PlayerAction::SetExam(true)));
+            self.cx.send(Intent::Player(PlayerAction::SetExam(true)));
         }
     }
 
@@ -167,15 +167,15 @@ impl Workspace {
 
     /// Passes a stored session to `open`, unless the user asks for another meanwhile.
     pub(super) fn read_stored(self, id: String, open: impl FnOnce(Session) + 'static) {
-        let page = self.page;
+        let cx = self.cx;
         let is_current = self.begin_request();
         spawn_local(async move {
-            match page.sessions.read(&id).await {
+            match cx.sessions.read(&id).await {
                 _ if !is_current() => {}
                 Some(session) => open(session),
                 None => {
                     self.cancel_request();
-                    alerts::report_missing(page);
+                    alerts::report_missing(cx);
                 }
             }
         });
@@ -205,7 +205,7 @@ impl Workspace {
         let previous = self.leave();
         let on_opened = move || {
             self.push_history_entry();
-            self.page.workspace.note_edit();
+            self.cx.workspace.note_edit();
             self.lesson_files.set_value((self.id(), files));
             self.offer_undo(&workspace::FILE_OPENED, &workspace::UNDO, previous);
         };
@@ -221,15 +221,15 @@ impl Workspace {
         let on_opened = move || {
             self.before_run.set_value(Some((self.id(), own)));
             // Set first, the view adds no history entry of its own.
-            self.page.centre.set(centre);
-            self.page.show_view(centre);
+            self.cx.centre.set(centre);
+            self.cx.show_view(centre);
             // An embed may lack the pane whose bar leads back.
             if document().query_selector(".centre").ok().flatten().is_none() {
                 let back: ToastAction =
                     (&workspace::BACK_TO_MINE, Arc::new(move || self.leave_run()));
-                self.page
+                self.cx
                     .toasts
-                    .offer(stress_texts::RUN_OPENED[self.page.lang.get_untracked()], Some(back));
+                    .offer(stress_texts::RUN_OPENED[self.cx.lang.get_untracked()], Some(back));
             }
         };
         self.open_with_files(new_session(script), Box::new(on_opened));
@@ -253,11 +253,11 @@ impl Workspace {
 
     /// Opens a session in a new history entry, with the editor's files in place of its own.
     fn open_with_files(self, session: Session, then: OnOpened) {
-        let mut files = self.page.editor.files.all();
-        files.extend(self.page.editor.active_file());
+        let mut files = self.cx.editor.files.all();
+        files.extend(self.cx.editor.active_file());
         let on_opened = move || {
-            self.page.editor.files.clear(false);
-            files.into_iter().for_each(|(name, text)| self.page.editor.files.put(name, text));
+            self.cx.editor.files.clear(false);
+            files.into_iter().for_each(|(name, text)| self.cx.editor.files.put(name, text));
             self.push_history_entry();
             then();
         };
@@ -271,8 +271,8 @@ impl Workspace {
 
     /// Opens a lesson, and remembers the way back. Only work of the user's own is worth a toast.
     fn enter_lesson(self, session: Session) {
-        let store = self.page.store;
-        let previous = self.leave().map(|it| (it, self.page.centre.get_untracked()));
+        let store = self.cx.store;
+        let previous = self.leave().map(|it| (it, self.cx.centre.get_untracked()));
         let own = if untrack(|| store.mode.has_lesson()) {
             self.before_lesson.get_value()
         } else {
@@ -298,7 +298,7 @@ impl Workspace {
         let Some((session, centre)) = self.before_lesson.get_value() else { return false };
         self.leave();
         let on_opened = move || {
-            self.page.centre.set(centre);
+            self.cx.centre.set(centre);
             self.push_history_entry();
         };
         self.open(session, Some(Box::new(on_opened)));
@@ -308,26 +308,26 @@ impl Workspace {
     /// Replaces the cluster with a new one.
     pub fn new_cluster(self, spec: NewCluster) {
         self.requested.update_value(|count| *count += 1);
-        self.page.learn.awaited.set(None);
+        self.cx.learn.awaited.set(None);
         let previous = self.leave();
         if usize::from(spec.workers) > CARDS_MAX || spec.machines == Provisioning::Cloud {
             // Such a cluster replaces the present one only when it is up.
             self.expect_new_cluster(previous);
-            return self.page.send(Intent::CreateCluster(spec));
+            return self.cx.send(Intent::CreateCluster(spec));
         }
         self.adopt(new_session(String::new()).entry);
         self.push_history_entry();
         // Starting a new cluster also cancels an open in progress.
         self.opening.set(false);
         self.arriving.set_value(None);
-        self.page.send(Intent::CreateCluster(spec));
+        self.cx.send(Intent::CreateCluster(spec));
         self.offer_undo(&workspace::NEW_CLUSTER_CREATED, &workspace::UNDO, previous);
     }
 
     /// Imports objects from a real cluster. If they include nodes, the cluster is replaced.
     pub fn import(self, text: String) {
         self.expect_new_cluster(self.leave());
-        self.page.send(Intent::Import(text));
+        self.cx.send(Intent::Import(text));
     }
 
     /// Makes the next cluster that the engine opens a new session.
@@ -335,7 +335,7 @@ impl Workspace {
         self.arriving.set_value(Some(new_session(String::new()).entry));
         self.on_opened.set_value(Some(Box::new(move || {
             self.push_history_entry();
-            self.page.workspace.note_edit();
+            self.cx.workspace.note_edit();
             self.offer_undo(&workspace::NEW_CLUSTER_CREATED, &workspace::UNDO, previous);
         })));
     }
@@ -349,6 +349,6 @@ impl Workspace {
             };
             (back, Arc::new(open))
         };
-        self.page.toasts.offer(message[self.page.lang.get_untracked()], previous.map(offer_undo));
+        self.cx.toasts.offer(message[self.cx.lang.get_untracked()], previous.map(offer_undo));
     }
 }

@@ -5,9 +5,9 @@ use leptos::task::spawn_local;
 use wasm_bindgen::JsValue;
 
 use super::Workspace;
+use super::WorkspaceContext;
 use crate::derived::memo;
 use crate::dom::{self, call};
-use crate::page::Page;
 use crate::player::button;
 use crate::storage::StorageError;
 use crate::widgets::Modal;
@@ -38,23 +38,23 @@ struct Recent {
 }
 
 pub fn recent_dialog(workspace: Workspace) -> AnyView {
-    let page = workspace.page;
-    let lang = page.lang.get_untracked();
+    let cx = workspace.cx;
+    let lang = cx.lang.get_untracked();
     let recent =
         Recent { workspace, lang, question: RwSignal::default(), has_failed: RwSignal::default() };
     untrack(|| workspace.store());
     workspace.sync();
     let ids = Memo::new(move |shown: Option<&Vec<String>>| {
-        page.sessions.entries.with(|entries| listed_ids(entries, shown.map_or(&[], Vec::as_slice)))
+        cx.sessions.entries.with(|entries| listed_ids(entries, shown.map_or(&[], Vec::as_slice)))
     });
-    let warning = move || match page.sessions.error.get() {
+    let warning = move || match cx.sessions.error.get() {
         _ if recent.has_failed.get() => texts::CHANGE_FAILED[lang],
         Some(StorageError::Blocked) => texts::BLOCKED[lang],
         Some(StorageError::Failed) => texts::WRITE_FAILED[lang],
         None => "",
     };
     let note = move || match ids.with(Vec::is_empty) {
-        _ if page.sessions.error.get() == Some(StorageError::Blocked) => "",
+        _ if cx.sessions.error.get() == Some(StorageError::Blocked) => "",
         true => texts::EMPTY[lang],
         false => texts::NOTE[lang],
     };
@@ -84,7 +84,7 @@ impl Recent {
     }
 
     fn row(self, id: String) -> AnyView {
-        let sessions = self.workspace.page.sessions;
+        let sessions = self.workspace.cx.sessions;
         let entry = memo(move || sessions.entry(&id).unwrap_or_default());
         // Autosave changes the entry, which must not rebuild the element that has the focus.
         let content = move || match (self.question.get(), entry.get_untracked()) {
@@ -96,13 +96,13 @@ impl Recent {
     }
 
     fn summary(self, entry: Memo<Entry>) -> AnyView {
-        let page = self.workspace.page;
+        let cx = self.workspace.cx;
         let lang = self.lang;
         let id = move || entry.get_untracked().id;
         let open = move |_| {
             let id = id();
-            page.dialog.set(None);
-            learn::open_stored(page, id);
+            cx.dialog.set(None);
+            learn::open_stored(cx.to(), id);
         };
         let action = move |text: Texts, question: fn(String) -> Question| {
             view! {
@@ -118,7 +118,7 @@ impl Recent {
         };
         view! {
             <button type="button" class="recent__open" id=row_id(&id()) on:click=open>
-                <strong>{move || title(page, &entry.get())}</strong>
+                <strong>{move || title(cx, &entry.get())}</strong>
                 <code lang="en">{move || entry.get().command}</code>
                 <small>{move || self.details(&entry.get())}</small>
             </button>
@@ -129,7 +129,7 @@ impl Recent {
     }
 
     fn details(self, entry: &Entry) -> String {
-        let has_error = self.workspace.page.sessions.error.with(Option::is_some);
+        let has_error = self.workspace.cx.sessions.error.with(Option::is_some);
         let marks = [
             (entry.is_exam, texts::EXAM_TASK),
             (entry.is_copy, texts::COPY),
@@ -142,9 +142,9 @@ impl Recent {
     }
 
     fn rename_form(self, entry: Entry) -> AnyView {
-        let page = self.workspace.page;
+        let cx = self.workspace.cx;
         let lang = self.lang;
-        let name = RwSignal::new(title(page, &entry));
+        let name = RwSignal::new(title(cx, &entry));
         let row = row_id(&entry.id);
         let cancel = move || self.close_question(row.clone());
         let submit = move |event: web_sys::SubmitEvent| {
@@ -152,7 +152,7 @@ impl Recent {
             let id = entry.id.clone();
             let name = name.get_untracked().trim().to_owned();
             self.close_question(row_id(&id));
-            spawn_local(async move { self.report(page.sessions.rename(&id, name).await) });
+            spawn_local(async move { self.report(cx.sessions.rename(&id, name).await) });
         };
         view! {
             <form class="recent__question" on:submit=submit>
@@ -173,13 +173,13 @@ impl Recent {
     }
 
     fn delete_question(self, entry: Entry) -> AnyView {
-        let page = self.workspace.page;
-        let text = texts::delete_question(&title(page, &entry)).text(self.lang);
+        let cx = self.workspace.cx;
+        let text = texts::delete_question(&title(cx, &entry)).text(self.lang);
         let row = row_id(&entry.id);
         let delete = move || {
             let entry = entry.clone();
             self.close_question(LIST.to_owned());
-            spawn_local(async move { self.report(page.sessions.delete(&entry).await) });
+            spawn_local(async move { self.report(cx.sessions.delete(&entry).await) });
         };
         self.confirmation(text, row, texts::DELETE, Box::new(delete))
     }
@@ -201,7 +201,7 @@ impl Recent {
     }
 
     async fn clear(self) {
-        let result = self.workspace.page.sessions.clear().await;
+        let result = self.workspace.cx.sessions.clear().await;
         if result == Err(StorageError::Failed) {
             return self.report(result);
         }
@@ -253,12 +253,12 @@ fn row_id(session: &str) -> String {
 }
 
 /// Returns the name that the user gave a session, or else the title of its lesson.
-pub(super) fn title(page: Page, entry: &Entry) -> String {
-    let lang = page.lang.get_untracked();
+pub(super) fn title(cx: WorkspaceContext, entry: &Entry) -> String {
+    let lang = cx.lang.get_untracked();
     if !entry.name.is_empty() {
         return entry.name.clone();
     }
-    let of_library = page.store.example(&entry.lesson).map(|it| it.title[lang].to_string());
+    let of_library = cx.store.example(&entry.lesson).map(|it| it.title[lang].to_string());
     match of_library.as_ref().unwrap_or(&entry.title).as_str() {
         "" => texts::PLAYGROUND[lang].to_owned(),
         title => title.replace('`', ""),

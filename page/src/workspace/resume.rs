@@ -8,8 +8,8 @@ use std::sync::Arc;
 use leptos::prelude::*;
 
 use super::Workspace;
+use super::WorkspaceContext;
 use super::open::OnOpened;
-use crate::page::Page;
 use crate::storage::{TAB, new_session};
 use crate::url;
 use orrery_i18n::embed as texts;
@@ -39,9 +39,9 @@ fn resumes() -> bool {
 }
 
 /// Returns whether the page is an embed whose reader has left nothing that a recording lacks.
-pub fn may_play_recording(page: Page) -> bool {
+pub fn may_play_recording(cx: WorkspaceContext) -> bool {
     let stored = || TAB.find(&storage_name()).filter(|_| resumes());
-    page.mode.is_embed() && stored().is_none_or(|stored| stored.starts_with(RECORDED))
+    cx.mode.is_embed() && stored().is_none_or(|stored| stored.starts_with(RECORDED))
 }
 
 impl Workspace {
@@ -101,7 +101,7 @@ impl Workspace {
             TAB.put(&self.embed_name.get_value(), &format!("{RECORDED} {step}"));
         }
         let Some(saved) = self.saveable_document() else { return };
-        let outcome = self.page.store.interactive.with_untracked(|view| view.as_ref()?.outcome);
+        let outcome = self.cx.store.interactive.with_untracked(|view| view.as_ref()?.outcome);
         let state = if outcome == Some(Outcome::Solved) { "solved" } else { "begun" };
         TAB.put(&self.embed_name.get_value(), &format!("{state} {}", saved.hash));
     }
@@ -113,7 +113,7 @@ impl Workspace {
             self.note_driver(Driver::Host);
             _ = window().location().reload();
         });
-        let text = self.page.lang.get_untracked().pick(&texts::RESUMED);
-        self.page.toasts.offer(text, Some((&texts::START_OVER, start_over)));
+        let text = self.cx.lang.get_untracked().pick(&texts::RESUMED);
+        self.cx.toasts.offer(text, Some((&texts::START_OVER, start_over)));
     }
 }

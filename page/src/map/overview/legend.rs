@@ -10,14 +10,14 @@ use orrery_ui_model::overview_paint::{LegendEntry, legend};
 
 #[component]
 pub(super) fn Legend(map: MapState) -> impl IntoView {
-    let entries = memo(move || legend(&map.overview(), map.page.lang.get()));
+    let entries = memo(move || legend(&map.overview(), map.cx.lang.get()));
     let entry = |LegendEntry { shape, color, opacity, text }: LegendEntry| {
         let style = format!("color:var({color});opacity:{opacity}");
         view! { <li><span class="swatch" data-shape=shape style=style></span>{text}</li> }
     };
     let hint = move || match map.overview().colored {
-        Some(_) => overview::CELL_HEIGHT_HINT[map.page.lang.get()],
-        None => overview::FULLNESS_HINT[map.page.lang.get()],
+        Some(_) => overview::CELL_HEIGHT_HINT[map.cx.lang.get()],
+        None => overview::FULLNESS_HINT[map.cx.lang.get()],
     };
     view! {
         <div class="large__legend">

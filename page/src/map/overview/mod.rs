@@ -17,9 +17,10 @@ use leptos::html;
 use leptos::prelude::*;
 use smol_str::SmolStr;
 
+use super::MapContext;
+use crate::context::context;
 use crate::derived::{distinct, memo};
 use crate::dom;
-use crate::page::{Page, page};
 use crate::store::set_if_changed;
 use orrery_ui_model::intent::Intent;
 use orrery_ui_model::overview_paint::Palette;
@@ -29,7 +30,7 @@ use orrery_view::overview::{Coloring, Overview, OverviewQuery};
 /// The state that the parts of the large map share.
 #[derive(Clone, Copy)]
 struct MapState {
-    page: Page,
+    cx: MapContext,
     /// The zone that fills the map, if any.
     zone: RwSignal<Option<SmolStr>>,
     /// The node whose card is open.
@@ -43,7 +44,7 @@ struct MapState {
 impl MapState {
     /// Returns the overview, and tracks it.
     fn overview(self) -> Arc<Overview> {
-        self.page.store.overview.get().unwrap_or_default()
+        self.cx.store.overview.get().unwrap_or_default()
     }
 
     /// Returns whether the map shows a single zone, in which a click opens a node.
@@ -69,9 +70,9 @@ impl MapState {
 
 #[component]
 pub fn LargeMap() -> impl IntoView {
-    let page = page();
+    let cx: MapContext = context();
     let map = MapState {
-        page,
+        cx,
         zone: RwSignal::new(None),
         node: RwSignal::new(None),
         coloring: RwSignal::default(),
@@ -83,7 +84,7 @@ pub fn LargeMap() -> impl IntoView {
         let coloring = map.coloring.get();
         let node = map.node.get();
         let search = map.search.get();
-        untrack(|| page.send(Intent::Overview(OverviewQuery { coloring, node, search })));
+        untrack(|| cx.send(Intent::Overview(OverviewQuery { coloring, node, search })));
     });
     // Another cluster, or another moment, may lack the zone.
     Effect::new(move || {
@@ -98,7 +99,7 @@ pub fn LargeMap() -> impl IntoView {
             <toolbar::Toolbar map=map/>
             <tray::Tray map=map/>
             <div class="large__body">
-                {move || match page.layout.as_table.get() {
+                {move || match cx.layout.as_table.get() {
                     true => view! { <table::Tables map=map/> }.into_any(),
                     false => view! { <Zones map=map/> }.into_any(),
                 }}

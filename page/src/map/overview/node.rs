@@ -9,9 +9,9 @@ use crate::actions::open_context_menu;
 use crate::derived::memo;
 use crate::dom;
 use crate::icons::Icon;
+use crate::map::MapContext;
 use crate::map::meters::BarLine;
 use crate::map::table::worker_status;
-use crate::page::Page;
 use crate::pod_card::PodCard;
 use crate::text::t;
 use orrery_i18n::chrome;
@@ -22,20 +22,20 @@ use orrery_view::subject::Subject;
 
 #[component]
 pub(super) fn NodeCard(map: MapState, name: SmolStr) -> impl IntoView {
-    let page = map.page;
-    let workers = page.store.workers;
-    let pods = page.store.pods_of(Some(name.clone()));
+    let cx = map.cx;
+    let workers = cx.store.workers;
+    let pods = cx.store.pods_of(Some(name.clone()));
     let name = StoredValue::new(name);
     // The worker arrives in the picture after the card has opened.
     let worker = memo(move || {
         workers.track_keys();
         workers.cell(&name.get_value()).map(|cell| cell.get())
     });
-    let status = move || worker.with(|it| it.as_ref().map(|it| worker_status(it, page.lang.get())));
+    let status = move || worker.with(|it| it.as_ref().map(|it| worker_status(it, cx.lang.get())));
     let cpu = memo(move || worker.get().map(|it| it.cpu).unwrap_or_default());
     let memory = memo(move || worker.get().map(|it| it.memory).unwrap_or_default());
     let subject = move || Subject::node(&name.get_value());
-    let open_menu = move |event| open_context_menu(page, &event, &subject(), &name.get_value());
+    let open_menu = move |event| open_context_menu(*cx, &event, &subject(), &name.get_value());
     let close = move || {
         let zone = map.zone.get_untracked().unwrap_or_default();
         map.node.set(None);
@@ -51,7 +51,7 @@ pub(super) fn NodeCard(map: MapState, name: SmolStr) -> impl IntoView {
                 <button
                     type="button"
                     class="node-card__name"
-                    on:click=move |_| page.select(subject())
+                    on:click=move |_| cx.select(subject())
                 >
                     {name.get_value().to_string()}
                 </button>
@@ -60,7 +60,7 @@ pub(super) fn NodeCard(map: MapState, name: SmolStr) -> impl IntoView {
                     id="node-actions"
                     class="icon-button"
                     aria-haspopup="menu"
-                    aria-label=move || chrome::actions_of(&name.get_value()).plain(page.lang.get())
+                    aria-label=move || chrome::actions_of(&name.get_value()).plain(cx.lang.get())
                     on:click=open_menu
                 >
                     <Icon name="more"/>
@@ -80,13 +80,13 @@ pub(super) fn NodeCard(map: MapState, name: SmolStr) -> impl IntoView {
                 <BarLine name="mem" bar=memory format_usage=bytes_of/>
             </div>
             <div class="node-card__pods">
-                <For each=move || pods.get() key=|id| id.clone() children=move |id| pod(page, &id)/>
+                <For each=move || pods.get() key=|id| id.clone() children=move |id| pod(cx, &id)/>
             </div>
         </section>
     }
 }
 
-fn pod(page: Page, id: &PodId) -> AnyView {
-    let Some(cell) = page.store.pods.cell(id) else { return ().into_any() };
+fn pod(cx: MapContext, id: &PodId) -> AnyView {
+    let Some(cell) = cx.store.pods.cell(id) else { return ().into_any() };
     view! { <PodCard pod=cell size=Signal::stored(CardSize::Name) is_tab_stop=true/> }.into_any()
 }

@@ -11,14 +11,14 @@ use orrery_ui_model::overview_table::{Table, TableRow};
 
 #[component]
 pub(super) fn Tables(map: MapState) -> impl IntoView {
-    let page = map.page;
+    let cx = map.cx;
     let first = RwSignal::new(0);
     Effect::new(move || {
         map.zone.track();
         first.set(0);
     });
     let table = memo(move || {
-        Table::new(&map.overview(), map.zone.get().as_deref(), first.get(), page.lang.get())
+        Table::new(&map.overview(), map.zone.get().as_deref(), first.get(), cx.lang.get())
     });
     let row = move |TableRow { key, name, cells }: TableRow| {
         let open = move |_| match untrack(|| map.shows_one_zone()) {

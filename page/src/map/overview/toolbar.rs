@@ -14,10 +14,10 @@ use orrery_view::overview::{Coloring, MATCHES_MAX, Match};
 
 #[component]
 pub(super) fn Toolbar(map: MapState) -> impl IntoView {
-    let page = map.page;
+    let cx = map.cx;
     let size = move || {
         let totals = map.overview().totals();
-        overview::nodes_and_pods(totals.nodes, totals.pods_total()).text(page.lang.get())
+        overview::nodes_and_pods(totals.nodes, totals.pods_total()).text(cx.lang.get())
     };
     let queued = move || match map.overview().pending_total() {
         0 => String::new(),
@@ -45,7 +45,7 @@ pub(super) fn Toolbar(map: MapState) -> impl IntoView {
                 type="button"
                 id="group-by-state"
                 class="large__button"
-                hidden=move || page.layout.as_table.get()
+                hidden=move || cx.layout.as_table.get()
                 aria-pressed=move || map.is_grouped.get().to_string()
                 on:click=move |_| map.is_grouped.update(|on| *on = !*on)
             >
@@ -69,7 +69,7 @@ fn ColorSelect(map: MapState) -> impl IntoView {
     let has_more = memo(move || map.overview().has_more_workloads);
     let options = move || {
         let (ids, chosen) = choices.get();
-        let fullness = (overview::FULLNESS[map.page.lang.get()].to_owned(), chosen.is_none());
+        let fullness = (overview::FULLNESS[map.cx.lang.get()].to_owned(), chosen.is_none());
         let workloads = ids.iter().map(|id| (id.name.to_string(), Some(id) == chosen.as_ref()));
         let all = std::iter::once(fullness).chain(workloads).enumerate();
         let option = |(at, (name, is_chosen)): (usize, (String, bool))| {
@@ -98,7 +98,7 @@ fn ColorSelect(map: MapState) -> impl IntoView {
 /// The search field and its results. Enter opens the first one.
 #[component]
 fn Search(map: MapState) -> impl IntoView {
-    let page = map.page;
+    let cx = map.cx;
     let matches = memo(move || map.overview().matches.clone());
     let open = move |found: Match| {
         map.search.set("".into());
@@ -106,19 +106,19 @@ fn Search(map: MapState) -> impl IntoView {
             map.open_node(found.node);
         }
         if found.id.kind == "Pod" {
-            page.select(found.id.into());
+            cx.select(found.id.into());
         }
     };
     let open_first = move || matches.try_get_untracked()?.into_iter().next().map(open);
     let on_key = move |event: KeyboardEvent| match event.key().as_str() {
-        "Enter" => page.after_worker(Box::new(move || _ = open_first())),
+        "Enter" => cx.after_worker(Box::new(move || _ = open_first())),
         "Escape" => map.search.set("".into()),
         _ => {}
     };
     let status = move || match matches.with(Vec::len) {
-        0 => overview::NO_MATCH[page.lang.get()],
+        0 => overview::NO_MATCH[cx.lang.get()],
         1..=MATCHES_MAX => "",
-        _ => overview::MORE_MATCHES[page.lang.get()],
+        _ => overview::MORE_MATCHES[cx.lang.get()],
     };
     let result = move |found: Match| {
         let name = found.id.name.to_string();

@@ -15,12 +15,12 @@ use orrery_view::subject::{Location, Part};
 
 #[component]
 pub(super) fn Tray(map: MapState) -> impl IntoView {
-    let page = map.page;
+    let cx = map.cx;
     let pending = memo(move || map.overview().pending.clone());
     let total = move || map.overview().pending_total();
     let reason = move |pods: PendingPods| {
         let text = match pods.reason.as_str() {
-            "" => overview::IN_SCHEDULING_QUEUE[page.lang.get()].to_owned(),
+            "" => overview::IN_SCHEDULING_QUEUE[cx.lang.get()].to_owned(),
             reason => reason.to_owned(),
         };
         view! {
@@ -28,10 +28,10 @@ pub(super) fn Tray(map: MapState) -> impl IntoView {
                 type="button"
                 class="tray__reason"
                 data-tip=text.clone()
-                on:click=move |_| page.select(pods.example.clone().into())
+                on:click=move |_| cx.select(pods.example.clone().into())
             >
                 {(pods.count < total()).then(|| view! {
-                    <strong>{overview::pods_grouped(pods.count).text(page.lang.get())}</strong>": "
+                    <strong>{overview::pods_grouped(pods.count).text(cx.lang.get())}</strong>": "
                 })}
                 {text.clone()}
             </button>
@@ -65,8 +65,8 @@ pub(super) fn Tray(map: MapState) -> impl IntoView {
 /// A mark for each component of each master.
 #[component]
 fn ControlPlane(map: MapState) -> impl IntoView {
-    let page = map.page;
-    let masters = page.store.masters;
+    let cx = map.cx;
+    let masters = cx.store.masters;
     let parts = memo(move || {
         let mut parts = Vec::new();
         for master in masters.keys().iter().filter_map(|name| masters.cell(name)) {
@@ -74,7 +74,7 @@ fn ControlPlane(map: MapState) -> impl IntoView {
             parts.extend(Part::MASTER.map(|part| {
                 (
                     Location::part(&master.name, part),
-                    PartStatus::of_master(&master, part, page.lang.get()),
+                    PartStatus::of_master(&master, part, cx.lang.get()),
                 )
             }));
         }
@@ -93,7 +93,7 @@ fn ControlPlane(map: MapState) -> impl IntoView {
                 tabindex="-1"
                 data-tip=label.clone()
                 aria-label=label
-                on:click=move |_| page.select(location.clone().into())
+                on:click=move |_| cx.select(location.clone().into())
             >
                 <StateIcon state=state/>
             </button>

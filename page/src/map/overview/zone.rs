@@ -55,7 +55,7 @@ impl Block {
     }
 
     fn on_key(self, event: &KeyboardEvent) {
-        let page = self.map.page;
+        let cx = self.map.cx;
         let key = event.key();
         if key == "Enter" {
             return self.zoom_in();
@@ -66,7 +66,7 @@ impl Block {
             request_animation_frame(move || dom::focus(&id));
             return event.stop_propagation();
         }
-        press(page, Area::Map, event, |local| match (local, untrack(|| self.cell())) {
+        press(cx.to(), Area::Map, event, |local| match (local, untrack(|| self.cell())) {
             (LocalAction::Move(direction), _) => {
                 let from = self.cursor.get_untracked();
                 self.cursor.set(self.placement.with_untracked(|it| it.moved(from, direction)));
@@ -76,8 +76,8 @@ impl Block {
                 self.map.open_node(cell.name.clone());
                 let id = self.canvas_id();
                 let open =
-                    move || open_actions_at(page, &id, &Subject::node(&cell.name), &cell.name);
-                request_animation_frame(move || page.after_worker(Box::new(open)));
+                    move || open_actions_at(*cx, &id, &Subject::node(&cell.name), &cell.name);
+                request_animation_frame(move || cx.after_worker(Box::new(open)));
             }
             (LocalAction::Menu, None) => {}
         });
@@ -109,15 +109,14 @@ pub(super) fn ZoneBlock(
     grid: Memo<Grid>,
     palette: Memo<Palette>,
 ) -> impl IntoView {
-    let page = map.page;
+    let cx = map.cx;
     let zone = memo(move || map.overview().zone(&name).cloned().unwrap_or_default());
     let placement = memo(move || zone.with(|zone| grid.get().place(zone, map.is_grouped.get())));
     let block = Block { map, zone, grid, placement, cursor: RwSignal::new(None) };
     let totals = memo(move || zone.with(Zone::totals));
-    let title =
-        move || zone.with(|zone| overview::zone_name(&zone.name, page.lang.get()).to_owned());
-    let flag = memo(move || overview::zone_flag(&totals.get(), page.lang.get()));
-    let load = move || overview::zone_load(&totals.get(), page.lang.get());
+    let title = move || zone.with(|zone| overview::zone_name(&zone.name, cx.lang.get()).to_owned());
+    let flag = memo(move || overview::zone_flag(&totals.get(), cx.lang.get()));
+    let load = move || overview::zone_load(&totals.get(), cx.lang.get());
     let label = Signal::derive(move || format!("{}: {}, {}", title(), flag.get().1, load()));
     view! {
         <section class="zone" data-state=move || flag.get().0.slug()>
@@ -139,13 +138,13 @@ pub(super) fn ZoneBlock(
 /// Redraws the canvas at once for a new layout, theme or language, and in turn for new counts.
 fn keep_drawn(block: Block, palette: Memo<Palette>, element: NodeRef<html::Canvas>) {
     let Block { map, zone, grid, placement, .. } = block;
-    let page = map.page;
+    let cx = map.cx;
     let redraw = Trigger::new();
     let is_queued = StoredValue::new(false);
     Effect::new(move || {
         palette.track();
         let cells = zone.with(|zone| zone.cells.len());
-        if !page.store.playing.get_untracked() {
+        if !cx.store.playing.get_untracked() {
             redraw.notify();
         } else if !is_queued.get_value() {
             is_queued.set_value(true);
@@ -155,7 +154,7 @@ fn keep_drawn(block: Block, palette: Memo<Palette>, element: NodeRef<html::Canva
     Effect::new(move || {
         redraw.track();
         is_queued.set_value(false);
-        let (Some(element), is_dark) = (element.get(), page.dark.get()) else { return };
+        let (Some(element), is_dark) = (element.get(), cx.dark.get()) else { return };
         // The colors are read from the root element, which another effect may update only later.
         let theme = if is_dark { "dark" } else { "light" };
         if !dom::root_is("data-theme", theme) {
@@ -165,7 +164,7 @@ fn keep_drawn(block: Block, palette: Memo<Palette>, element: NodeRef<html::Canva
         let placement = placement.read();
         let zone = zone.read_untracked();
         let palette = palette.get_untracked();
-        let drawing = ZoneDrawing::new(&zone, grid, &placement, palette, page.lang.get());
+        let drawing = ZoneDrawing::new(&zone, grid, &placement, palette, cx.lang.get());
         canvas::draw(&element, (grid.width, placement.height), &drawing);
     });
 }
@@ -173,7 +172,7 @@ fn keep_drawn(block: Block, palette: Memo<Palette>, element: NodeRef<html::Canva
 #[component]
 fn Cells(block: Block, palette: Memo<Palette>, label: Signal<String>) -> impl IntoView {
     let Block { map, zone, grid, placement, cursor } = block;
-    let page = map.page;
+    let cx = map.cx;
     let element: NodeRef<html::Canvas> = NodeRef::new();
     let size = move || (grid.get().width, placement.with(|it| it.height));
     keep_drawn(block, palette, element);
@@ -182,7 +181,7 @@ fn Cells(block: Block, palette: Memo<Palette>, label: Signal<String>) -> impl In
         zone.with(|zone| zone.cells.iter().position(|cell| cell.name == name))
     };
     let tip_style = move || element.get().and_then(|it| block.tip_style(&it)).unwrap_or_default();
-    let tip = move || block.cell().map(|cell| overview::cell_sentence(&cell, page.lang.get()));
+    let tip = move || block.cell().map(|cell| overview::cell_sentence(&cell, cx.lang.get()));
     view! {
         <div class="zone__cells">
             <canvas
