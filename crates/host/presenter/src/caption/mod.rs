@@ -196,6 +196,7 @@ impl Situation<'_> {
         // These views have a sentence of their own, once the news is old.
         let has_own = self.of_view().is_some();
         let latest = latest.filter(|it| !has_own || it.is_fresh(now) && self.app.is_none())?;
+        let is_only_stored = latest.narration.key.is_none() && !latest.is_of_fault;
         let rolling = !self.rollouts.in_progress.is_empty();
         let state = pods_state(self.cx.pictures.current(), self.rollouts);
         let count =
@@ -203,7 +204,7 @@ impl Situation<'_> {
         let text = in_each(|lang| {
             let [lead, key] = latest.headline[lang].clone();
             match &count {
-                _ if !is_alone && latest.is_unprompted => lead,
+                _ if !is_alone && (latest.is_unprompted || is_only_stored) => lead,
                 // The fault's own sentence has said how it began.
                 _ if !is_alone && (latest.is_of_fault || !key.is_empty()) => key,
                 Some(count) => joined([key, count[lang].clone()]),

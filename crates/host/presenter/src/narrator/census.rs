@@ -1,13 +1,13 @@
 //! Reads from etcd whose an object is, and how a workload's pods were at a revision.
 
 use orrery_api::types::Pod;
-use orrery_api::{Key, Object, Resource};
+use orrery_api::{Key, Object, Resource, Uid};
 use orrery_apiserver::{PREFIX, key_of};
 use orrery_cluster::Cluster;
 use orrery_etcd::mvcc::KeyRange;
 use orrery_view::pod::PodDisplayState;
 use orrery_view::story::Census;
-use orrery_view::subject::ObjectId;
+use orrery_view::subject::{ObjectId, is_system_namespace};
 
 use super::act::Named;
 use super::change::count;
@@ -33,17 +33,32 @@ pub(super) fn named(object: &Object) -> Named {
     Named { id: id_of(object), name: name.into() }
 }
 
-fn owner_of(object: &Object) -> Option<ObjectId> {
+fn owner_of(object: &Object) -> Option<(ObjectId, Uid)> {
     // A node owns only the mirrors of its static pods.
     let owner = object.meta().controller().filter(|it| it.kind != "Node")?;
-    Some(ObjectId::new(&owner.kind, object.namespace(), &owner.name))
+    Some((ObjectId::new(&owner.kind, object.namespace(), &owner.name), owner.uid))
 }
 
 /// Returns an object's topmost owner, or else the object. Each run of a CronJob counts as its own.
 pub(super) fn workload_of(cluster: &Cluster, object: &Object) -> ObjectId {
-    let above = |id: &ObjectId| owner_of(stored(cluster, id)?);
-    let owners = std::iter::successors(owner_of(object), above).take(OWNERS_MAX);
+    // A deleted owner may have a successor of the same name.
+    let above =
+        |(id, uid): &(ObjectId, Uid)| owner_of(stored(cluster, id).filter(|it| it.uid() == *uid)?);
+    let owners = std::iter::successors(owner_of(object), above).take(OWNERS_MAX).map(|(id, _)| id);
     owners.take_while(|id| id.kind != "CronJob").last().unwrap_or_else(|| id_of(object))
+}
+
+/// Returns how many of all the user's pods are ready, and how many there are that should be.
+pub(super) fn ready_of_all(cluster: &Cluster) -> Option<(u32, u32)> {
+    let all = cluster.collection(Resource::PODS)?;
+    let own = all.iter().filter(|it| !is_system_namespace(it.namespace()));
+    let states = own.filter_map(|it| Some(status(it, it.get::<Pod>()?).0));
+    let has_ended = |it: &PodDisplayState| {
+        matches!(it, PodDisplayState::Succeeded | PodDisplayState::Terminating)
+    };
+    let states: Vec<PodDisplayState> = states.filter(|it| !has_ended(it)).collect();
+    let ready = states.iter().filter(|it| **it == PodDisplayState::Ready).count();
+    Some((ready as u32, states.len() as u32))
 }
 
 /// Counts the pods of a workload that keeps a number of them; `None` for any other object, and if
@@ -57,6 +72,10 @@ pub(super) fn census(cluster: &Cluster, workload: &ObjectId, revision: u64) -> O
         key_of(resource_of(&workload.kind)?, &Key::new(&workload.namespace, &workload.name));
     let own = store.range(&KeyRange::one(own_key), revision, 1).ok()?;
     let object = own.kvs.first()?.value.object()?;
+    // It has taken the name of a deleted ReplicaSet, and owns none of that one's pods.
+    if object.resource() == Resource::REPLICASETS && object.meta().controller().is_some() {
+        return None;
+    }
     let body = object.body_value();
     let wanted = match object.resource() {
         Resource::DAEMONSETS => count(body.at("status").at("desiredNumberScheduled")),

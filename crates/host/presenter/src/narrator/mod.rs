@@ -106,6 +106,16 @@ impl<'a> Reading<'a> {
         self.session.cluster().topology()
     }
 
+    /// Returns etcd's revision at the end of the record's event, which may commit several writes.
+    fn revision_after(self, revision: u64) -> u64 {
+        let later = self.session.timeline().from(self.id).map(|(_, it)| it);
+        let own = later.take_while(|it| it.position == self.record.position);
+        own.fold(revision, |latest, it| match it.payload {
+            Record::Etcd(_, etcd::Record::Written { revision, .. }) => latest.max(revision),
+            _ => latest,
+        })
+    }
+
     const fn place(self) -> Place {
         Place::of(self.id, self.record)
     }
@@ -223,7 +233,7 @@ impl Narrator {
         };
         let thread = self.threads.get_mut(&key)?;
         if thread.would_show(&act) {
-            act.census = census::census(cluster, &act.workload, self.revision);
+            act.census = census::census(cluster, &act.workload, it.revision_after(self.revision));
         }
         let touched = [act.object.id.clone(), act.workload.clone()];
         let is_trouble = act.is_failure() || act.action == Action::Exited;

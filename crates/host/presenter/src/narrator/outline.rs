@@ -151,7 +151,10 @@ impl<'a> Outline<'a> {
         let shown = steps.last()?.position;
         let mut own = self.scenes.iter().rev().map(|it| &it.act.workload);
         let census = own.find_map(|workload| super::census::census(cluster, workload, 0));
-        let mut content = sentences::epilogue(self, census)?;
+        let mut pods = self.thread.groups.iter().filter(|it| it.first.is_about_pod());
+        let has_several = pods.any(|it| it.first.workload != it.last.workload);
+        let all = super::census::ready_of_all(cluster).filter(|it| has_several && it.1 > 1);
+        let mut content = sentences::epilogue(self, census.filter(|_| all.is_none()), all)?;
         content.recap = beats::recap(steps);
         let counted = self.thread.counted.filter(|it| it.record > last.place.record);
         let end = counted.unwrap_or(last.place);

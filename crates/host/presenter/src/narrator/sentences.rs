@@ -67,7 +67,12 @@ pub(super) fn prologue(thread: &Thread) -> StoryStep {
 }
 
 /// Returns the last step of a story in which several programs have acted, or steps are left out.
-pub(super) fn epilogue(outline: &Outline<'_>, census: Option<Census>) -> Option<StoryStep> {
+/// It counts the pods of one workload, or else `all` that are ready and present.
+pub(super) fn epilogue(
+    outline: &Outline<'_>,
+    census: Option<Census>,
+    all: Option<(u32, u32)>,
+) -> Option<StoryStep> {
     let mut watchers: Vec<Part> = Vec::new();
     for act in outline.scenes.iter().map(|it| &it.act).filter(|it| is_watched(it)) {
         let Location::Part(_, part) = act.program else { continue };
@@ -80,6 +85,7 @@ pub(super) fn epilogue(outline: &Outline<'_>, census: Option<Census>) -> Option<
     let outcome = in_each(|lang| {
         let count =
             census.as_ref().map(|it| texts::outcome(&it.workload.name, it.ready, it.wanted));
+        let count = count.or(all.map(|(ready, total)| texts::outcome_of_all(ready, total)));
         let omitted = (outline.omitted > 0).then(|| texts::steps_omitted(outline.omitted));
         joined(count.into_iter().chain(omitted).map(|it| emphasized(&it.brief(lang))))
     });

@@ -2,7 +2,7 @@
 
 use orrery_api::types::{Node, Pod};
 use orrery_api::{Object, Resource, Value};
-use orrery_cluster::{Cluster, Component, Record, Writer};
+use orrery_cluster::{Cluster, Component, PayloadSummary, Record, Writer};
 use orrery_diagnosis::{Context, is_cut_off};
 use orrery_etcd::KeyChange;
 use orrery_i18n::Lang;
@@ -47,7 +47,7 @@ impl Narrator {
             (Actor::Kubelet(_), _) => self.explain_kubelet(it, &mut act),
             _ => self.thread_of(&act.object.id).max(self.claim_thread(object)),
         };
-        let is_notable = is_notable(&act);
+        let is_notable = is_notable(&act) && !(act.is_by_user() && is_side_effect(it, &act));
         if act.is_by_user() && act.action == Action::Status {
             act.action = Action::Updated;
         }
@@ -137,9 +137,9 @@ impl Narrator {
         let watch = self.watch_behind(&reconcile);
         let cause = watch.as_ref().and_then(|(_, write)| write.thread);
         let change = watch.as_ref().map(|(it, _)| (it.object.clone(), it.action.clone()));
-        // Such a step comes after the controller's own bookkeeping, which explains nothing.
+        // Such a step comes after other changes, of which the last explains nothing.
         let is_last_of_several = matches!(act.action, Action::Completed | Action::Bound(_));
-        let change = change.filter(|(object, _)| !is_last_of_several || *object != act.object);
+        let change = change.filter(|_| !is_last_of_several);
         let change = change.map(|(object, action)| Observation::Change(object, action));
         act.observation = reconcile.count().filter(|_| act.is_about_pod()).or(change);
         act.trips.splice(0..0, watch.map(|(trip, _)| trip));
@@ -247,14 +247,30 @@ impl Narrator {
 /// Returns whether an act is worth a step.
 fn is_notable(act: &Act) -> bool {
     match &act.action {
-        // The API server allocates a Service's address within the client's request.
-        _ if act.is_by_user() => act.object.id.kind != "IPAddress",
+        _ if act.is_by_user() => true,
         _ if BOOKKEEPING.contains(&&*act.object.id.kind) => false,
         Action::Status | Action::ReadyReplicas(_) => false,
         // Binding takes several updates, of which the last one says it all.
         Action::Updated => !act.object.id.kind.starts_with("PersistentVolume"),
         Action::Tainted(taint) | Action::Untainted(taint) => !STATE_TAINTS.contains(&&**taint),
         _ => true,
+    }
+}
+
+/// Returns whether the API server has made a write by itself within a request, as when it allocates
+/// a Service's address or establishes a CustomResourceDefinition.
+fn is_side_effect(it: Reading<'_>, act: &Act) -> bool {
+    let Some(PayloadSummary::Request(asked)) =
+        it.request().and_then(|it| Some(&it.message()?.said))
+    else {
+        return false;
+    };
+    let is_update = matches!(act.action, Action::Status | Action::Updated);
+    match &*act.object.id.kind {
+        "CustomResourceDefinition" => act.action == Action::Status,
+        // A raw request does not say what it is for.
+        kind if asked.path.is_some() => matches!(kind, "IPAddress" | "APIService"),
+        kind => kind != asked.resource.info().kind || is_update && asked.verb == "create",
     }
 }
 

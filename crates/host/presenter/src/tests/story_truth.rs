@@ -157,7 +157,7 @@ fn act(page: &mut Page, rng: &mut Rng) {
 
 #[test]
 fn stories_and_captions_hold_after_random_commands_and_faults() {
-    for seed in orrery_testkit::seeds("stories", 4) {
+    for seed in orrery_testkit::seeds("STORIES", 4) {
         let mut rng = Rng::new(seed);
         let mut page = Page::of(Config::teaching(seed));
         page.run_for("kubectl create deployment web --image=nginx:1.27 --replicas=3", 12);

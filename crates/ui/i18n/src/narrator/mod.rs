@@ -63,6 +63,8 @@ crate::texts! {
     outcome(workload: &str, ready: u32, wanted: u32) =
         "In the end, `{ready} of {wanted}` pods of `{workload}` are ready.",
         "그 결과 `{workload}`의 파드 `{wanted}개 중 {ready}개`가 준비되었습니다.";
+    outcome_of_all(ready: u32, total: u32) =
+        "In the end, `{ready} of {total}` pods are ready.", "그 결과 파드 `{total}개 중 {ready}개`가 준비되었습니다.";
     ONLY_WATCHES = "None of these programs called another: each watches the API server, and writes back to it.",
         "이 컴포넌트들은 서로를 호출하지 않았습니다. 모두 API 서버를 watch하고, API 서버에 쓸 뿐입니다.";
     WATCHES = "watches", "watch";
