@@ -138,16 +138,16 @@ pub(super) fn key(kind: BeatKind) -> AnyView {
     view! { <span class=format!("motion__key motion__label--{}", kind.slug())>{figure(shape(kind))}</span> }.into_any()
 }
 
-fn label(Label { kind, text, numbers, center }: Label) -> AnyView {
-    let is_pill = !numbers.is_empty() || matches!(kind, BeatKind::Conclusion | BeatKind::Wait);
-    let class = dom::classes("motion__label", &[(kind.slug(), true), ("pill", is_pill)]);
+fn label(Label { kind, text, number, is_key, center }: Label) -> AnyView {
+    let is_pill = number.is_some() || matches!(kind, BeatKind::Conclusion | BeatKind::Wait);
+    let class =
+        dom::classes("motion__label", &[(kind.slug(), true), ("pill", is_pill), ("key", is_key)]);
     let has_figure =
         !is_pill && matches!(kind, BeatKind::Write | BeatKind::Watch | BeatKind::Missed);
-    let numbers = numbers.into_iter().map(|it| view! { <i>{it}</i> }).collect_view();
     view! {
         <span class=class style=format!("left:{:.1}px;top:{:.1}px", center.x, center.y)>
             {has_figure.then(|| figure(shape(kind)))}
-            {numbers}
+            {number.map(|it| view! { <i>{it}</i> })}
             {(!text.is_empty()).then(|| view! { <span>{text}</span> })}
         </span>
     }

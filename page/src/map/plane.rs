@@ -114,8 +114,10 @@ fn component(cx: MapContext, scene: Scene, part: Part) -> AnyView {
         let (name, role) = words(part, lang);
         let working = working(&masters, part);
         let is_well = working.is_some() || cx.store.clock.with(|clock| clock.booting);
+        let motion = (part == Part::Controllers).then(|| cx.store.motion.get());
+        let controller = motion.as_ref().and_then(|it| it.controller.as_ref());
         let note = match part {
-            _ if is_well => role,
+            _ if is_well => controller.map_or(role, |name| lang.pick(name).as_str()),
             Part::Etcd => traffic::NO_ETCD_LEADER[lang],
             Part::Apiserver => cluster::PART_DOWN[lang],
             _ => texts::NONE_ACTIVE[lang],

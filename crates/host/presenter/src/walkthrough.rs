@@ -368,6 +368,8 @@ impl ShownStep {
             None => beats[..over].to_vec(),
         };
         let has_lanes = self.step.story().is_some();
-        Motion { done, running: beats.get(over).cloned(), path: Vec::new(), has_lanes }
+        let running = beats.get(over).cloned();
+        let controller = self.step.story().and_then(|it| it.controller.clone());
+        Motion { done, running, controller, has_lanes, ..Motion::default() }
     }
 }

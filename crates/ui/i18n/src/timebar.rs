@@ -41,6 +41,7 @@ crate::texts! {
     marker_stop(name: &str) = "stop {name}", "{name} 중지";
     marker_start(name: &str) = "start {name}", "{name} 시작";
     marker_isolate(name: &str) = "isolate {name}", "{name} 격리";
+    marker_ready(count: u32) = "{count} ready", "{count}개 준비됨";
     MARKER_CUT = "cut link", "링크 끊기";
     MARKER_REPAIR = "repair", "복구";
     MARKER_LEADER = "new leader", "새 리더";

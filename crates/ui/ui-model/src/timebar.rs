@@ -1,7 +1,7 @@
 //! The time bar's marks: dots for the user's changes, and a tint while pods are missing, which ends
 //! in a diamond. It also decides which of them have room for a label.
 
-use orrery_i18n::{Lang, narrator, shorten, timebar};
+use orrery_i18n::{Lang, shorten, timebar};
 use orrery_view::format::columns;
 use orrery_view::player::is_reading;
 use orrery_view::story::{ActivityEvent, Fault};
@@ -95,7 +95,7 @@ pub fn shortages(lanes: &LanesView, scale: &Scale, marks: &[Mark], lang: Lang) -
             continue;
         }
         let outcome = next.filter(|it| !is_short(it) && it.ready > 0 && to <= scale.width);
-        let label = outcome.map(|it| (to, narrator::census(it.ready, it.wanted).text(lang)));
+        let label = outcome.map(|it| (to, timebar::marker_ready(it.ready).text(lang)));
         let joined = all.pop_if(|last| from - last.to < GAP_PX);
         let from = joined.map_or(from, |it| it.from);
         all.push(Shortage { from, to: to.min(scale.width), is_over: outcome.is_some(), label });
@@ -144,7 +144,7 @@ fn program(location: &orrery_view::subject::Location) -> String {
 
 /// Returns the word or two that say what a command line does: those of its last kubectl that
 /// changes something, or else of its first program.
-fn verb(line: &str) -> String {
+pub fn verb(line: &str) -> String {
     let is_kubectl = |part: &&str| matches!(part.split_whitespace().next(), Some("kubectl" | "k"));
     let mut parts = line.rsplit(['|', ';', '&']).filter(is_kubectl);
     let part = parts.find(|part| !is_reading(part)).unwrap_or(line);
@@ -214,7 +214,7 @@ mod tests {
         let lanes = LanesView { ready, end: Duration::from_secs(100), ..LanesView::default() };
         let [first, second] = &shortages(&lanes, &scale(), &[], Lang::En)[..] else { panic!() };
         let x = |seconds| scale().x(Duration::from_secs(seconds));
-        assert_eq!((first.from, first.label.clone()), (x(10), Some((x(20), "3 of 3".into()))));
+        assert_eq!((first.from, first.label.clone()), (x(10), Some((x(20), "3 ready".into()))));
         assert_eq!((second.from, second.to, second.is_over), (x(80), x(100), false));
     }
 }

@@ -90,6 +90,10 @@ pub struct Motion {
     pub running: Option<Beat>,
     /// While time runs on, the writes of what just happened, each with its step's number.
     pub path: Vec<(usize, Beat)>,
+    /// The number of the step in `path` that the caption tells.
+    pub key: Option<usize>,
+    /// The controller that acts, which is a part of the controller manager.
+    pub controller: Option<Bilingual<SmolStr>>,
     /// Whether a story is open, so that the map shows each watcher's second lane.
     pub has_lanes: bool,
 }

@@ -61,6 +61,8 @@ pub struct StoryStep {
     /// The objects that the step has changed, the one that it names first.
     pub objects: Vec<ObjectId>,
     pub is_failure: bool,
+    /// The short name of the controller that acts in this step.
+    pub controller: Option<Bilingual<SmolStr>>,
     /// The node that the scheduler chose in this step.
     pub chosen_node: Option<SmolStr>,
     /// The field of the manifest that matters to the step.

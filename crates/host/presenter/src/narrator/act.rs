@@ -46,6 +46,10 @@ pub(crate) enum Action {
     },
     /// A workload got a new pod template, and with it this image.
     NewTemplate(Option<SmolStr>),
+    Relabeled,
+    /// A controller has given up a pod, or has taken one over.
+    Released,
+    Adopted,
     Cordoned,
     Uncordoned,
     Tainted(SmolStr),

@@ -130,6 +130,8 @@ fn label(trip: &Trip, lang: Lang) -> SmolStr {
         (_, Action::Failed(_)) => labels::failed(&name),
         (_, Action::Endpoints { to, .. }) => labels::endpoints(*to),
         (_, Action::Bound(_)) => labels::BOUND.into(),
+        (_, Action::Relabeled) => labels::NEW_LABELS.into(),
+        (_, Action::Released) => labels::NO_OWNER.into(),
         (_, Action::Cordoned) => labels::CORDON.into(),
         (_, Action::Tainted(_)) => labels::TAINT.into(),
         (_, Action::Status) if is_pod => labels::STATUS.into(),
@@ -154,6 +156,9 @@ fn label_of_run(scene: &Scene, lang: Lang) -> SmolStr {
 /// Returns what a program concludes before it acts, if that can be said in a few words.
 fn conclusion(act: &Act) -> Option<Message> {
     Some(match (&act.observation, &act.action) {
+        // Its first pods may have been created since it counted.
+        (_, Action::Refused { .. }) => return None,
+        (_, Action::Released) => labels::NO_MATCH.into(),
         (Some(Observation::Count { present, wanted }), _) => labels::count(*wanted, *present),
         (Some(Observation::Exit(code)), _) => labels::exit_code(*code),
         (Some(Observation::ProbeFailed(_, times)), _) => labels::probe_failed(*times),

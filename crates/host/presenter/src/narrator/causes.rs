@@ -22,6 +22,8 @@ const BURST_REPLICAS: i64 = 500;
 pub(super) struct Reconcile<'a> {
     /// The record of its first step.
     pub start: Reading<'a>,
+    /// The records of its steps so far, the latest first.
+    steps: Vec<Reading<'a>>,
     pub object: ObjectId,
 }
 
@@ -53,8 +55,9 @@ impl<'a> Reading<'a> {
             let has_resumed = it.trigger()?.message().is_some_and(is_response);
             (has_resumed && synced(earlier) == Some(own)).then_some(earlier)
         };
-        let start = std::iter::successors(Some(last), previous).take(SYNC_STEPS_MAX).last()?;
-        Some(Reconcile { start, object: object_id(own.1, own.2) })
+        let steps =
+            Vec::from_iter(std::iter::successors(Some(last), previous).take(SYNC_STEPS_MAX));
+        Some(Reconcile { start: *steps.last()?, steps, object: object_id(own.1, own.2) })
     }
 
     pub(super) fn trip(self, kind: BeatKind, object: &Named, action: &Action) -> Trip {
@@ -71,8 +74,10 @@ impl<'a> Reading<'a> {
 impl Reconcile<'_> {
     /// Returns the number of pods that a ReplicaSet found and wanted, from its log line.
     pub(super) fn count(&self) -> Option<Observation> {
-        let records = self.start.session.timeline().from(self.start.id).take(SYNC_STEPS_MAX);
-        let mut own = records.filter(|(_, it)| it.causes.trigger == self.start.id);
+        let mut own = self.steps.iter().rev().flat_map(|step| {
+            let records = step.session.timeline().from(step.id).take(SYNC_STEPS_MAX);
+            records.filter(|(_, it)| it.causes.trigger == step.id)
+        });
         let (wanted, surplus) = own.find_map(|(_, record)| {
             let Record::Controllers(_, controllers::Record::Line(line)) = &record.payload else {
                 return None;

@@ -33,6 +33,18 @@ fn deletion(object: &Object) -> Action {
 }
 
 fn update(old: &Object, new: &Object) -> Action {
+    match (of_body(old, new), old.meta(), new.meta()) {
+        (Action::Status, old, new) if old.labels != new.labels => Action::Relabeled,
+        (Action::Status, old, new) => match (old.controller(), new.controller()) {
+            (Some(_), None) => Action::Released,
+            (None, Some(_)) => Action::Adopted,
+            _ => Action::Status,
+        },
+        (action, ..) => action,
+    }
+}
+
+fn of_body(old: &Object, new: &Object) -> Action {
     if let Some((old, new)) = old.get::<Pod>().zip(new.get::<Pod>()) {
         return of_pod(old, new);
     }

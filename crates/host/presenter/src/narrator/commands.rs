@@ -6,8 +6,10 @@ use smol_str::SmolStr;
 
 use orrery_apiserver::{self as apiserver, CompletedRequest};
 use orrery_cluster::{Command, Component, PayloadSummary, Record, Summary, Writer};
+use orrery_i18n::shorten;
 use orrery_terminal::{self as terminal, Run, RunState};
 use orrery_view::beat::BeatKind;
+use orrery_view::player::is_reading;
 use orrery_view::story::{ActivityEvent, Actor, Fault};
 use orrery_view::subject::Subject;
 
@@ -54,6 +56,7 @@ impl Narrator {
         thread.hosts = hosts;
         if let Command::Type { line } = &**command {
             thread.line = brief_line(line).into();
+            thread.invocation = invocation(line);
         }
         self.begin_thread(thread);
     }
@@ -214,7 +217,15 @@ fn reason_of(answer: &CompletedRequest) -> SmolStr {
     answer.refusal.clone().unwrap_or_default()
 }
 
+fn invocation(line: &str) -> Option<SmolStr> {
+    let parts = line.split(['|', ';', '&', '\n']).filter(|it| it.contains("kubectl"));
+    let changing: Vec<&str> = parts.map(str::trim).filter(|it| !is_reading(it)).collect();
+    let [part] = changing[..] else { return None };
+    let verb = Some(orrery_ui_model::timebar::verb(part)).filter(|it| it != "kubectl")?;
+    part.starts_with("kubectl ").then(|| format!("kubectl {}", shorten(&verb, 20)).into())
+}
+
 /// Returns the program of a line such as `kubectl get pods`.
 fn program_of(line: &str) -> SmolStr {
-    orrery_i18n::shorten(line.split_whitespace().next().unwrap_or_default(), 24).into()
+    shorten(line.split_whitespace().next().unwrap_or_default(), 24).into()
 }

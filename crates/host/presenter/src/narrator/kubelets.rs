@@ -105,7 +105,9 @@ impl Narrator {
         } else {
             act.start.clone_from(&progress.start);
         }
-        progress.unreported = (act.is_failure() || act.action == Action::Exited).then_some(it.id);
+        let is_reported =
+            act.is_failure() || matches!(act.action, Action::Exited | Action::Restarted);
+        progress.unreported = is_reported.then_some(it.id);
         self.tell(it, thread, act);
     }
 

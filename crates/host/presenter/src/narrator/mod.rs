@@ -28,6 +28,7 @@ use orrery_cluster::{BranchId, Record, Session};
 use orrery_etcd as etcd;
 use orrery_scheduler as scheduler;
 use orrery_sim::RecordId;
+use orrery_view::story::Actor;
 use orrery_view::subject::{ObjectId, Subject};
 
 pub(crate) use act::{Act, Action};
@@ -232,6 +233,11 @@ impl Narrator {
             }
         };
         let thread = self.threads.get_mut(&key)?;
+        if let (Actor::Client(program), Some(invocation)) = (&mut act.actor, &thread.invocation)
+            && program == "kubectl"
+        {
+            program.clone_from(invocation);
+        }
         if thread.would_show(&act) {
             act.census = census::census(cluster, &act.workload, it.revision_after(self.revision));
         }

@@ -6,7 +6,8 @@
 use smol_str::SmolStr;
 
 use orrery_i18n::narrator::{self as texts, did, seen};
-use orrery_i18n::{Lang, Message, shorten, stored as kinds, story};
+use orrery_i18n::{Bilingual, Lang, Message, in_each, shorten, stored as kinds, story};
+use orrery_view::format::columns;
 use orrery_view::story::Actor;
 use orrery_view::subject::{Location, Part};
 
@@ -75,8 +76,10 @@ fn objects(scene: &Scene, is_replayed: bool, lang: Lang) -> String {
         _ if may_be_mixed || kind == kinds::OBJECT[lang] => texts::among(count, &one).plain(lang),
         _ => texts::several(&kinds::count_of(count as usize, kind, lang)).brief(lang),
     };
-    match is_counted && count < scene.total && !scene.act.is_by_user() {
-        true => texts::first_of(&shown, scene.total).plain(lang),
+    // The later pods may get other nodes.
+    let is_placement = matches!(scene.act.action, Action::Scheduled(_));
+    match is_counted && count < scene.total && !scene.act.is_by_user() && !is_placement {
+        true => texts::first_of(&shown, scene.total - count).plain(lang),
         false => shown,
     }
 }
@@ -90,6 +93,17 @@ pub(super) fn actor(act: &Act, lang: Lang) -> String {
         }
         _ => story::actor(&act.actor, lang),
     }
+}
+
+/// Returns the name of the controller that acts, as it fits beneath the controller manager's.
+pub(super) fn controller(act: &Act) -> Option<Bilingual<SmolStr>> {
+    const COLUMNS_MAX: usize = 22;
+    let Actor::Controller(name) = &act.actor else { return None };
+    Some(in_each(|lang| {
+        let name = story::controller_name(name, lang);
+        let whole = texts::controller(name).plain(lang);
+        if columns(&whole) <= COLUMNS_MAX { whole.into() } else { name.into() }
+    }))
 }
 
 /// Returns what the actor of a scene saw, if that is known.
@@ -140,6 +154,7 @@ fn change(named: &Named, action: &Action, lang: Lang) -> Message {
         Action::Deleted | Action::Evicted | Action::Removed => seen::deleted(&it),
         Action::Scaled { to, .. } => seen::wants(&it, *to),
         Action::NewTemplate(_) => seen::new_template(&it),
+        Action::Relabeled => seen::new_labels(&it),
         Action::Ready => seen::ready(&it),
         Action::NotReady => seen::not_ready(&it),
         Action::Completed => seen::completed(&it),
@@ -161,6 +176,9 @@ pub(super) fn did(scene: &Scene, is_replayed: bool, lang: Lang) -> String {
         Action::Scaled { from, to } => did::scaled(&it, *from, *to),
         Action::NewTemplate(Some(image)) => did::set_image(&it, &quoted(image)),
         Action::NewTemplate(None) => did::set_template(&it),
+        Action::Relabeled => did::relabeled(&it),
+        Action::Released => did::released(&it),
+        Action::Adopted => did::adopted(&it),
         Action::Cordoned => did::cordoned(&it),
         Action::Uncordoned => did::uncordoned(&it),
         Action::Tainted(taint) => did::tainted(&it, short_taint(taint)),

@@ -33,6 +33,7 @@ pub(super) fn step(scene: &Scene, is_replayed: bool) -> StoryStep {
         } else {
             None
         },
+        controller: phrases::controller(act),
         census: act.census.clone(),
         ..StoryStep::default()
     }
@@ -91,7 +92,10 @@ pub(super) fn epilogue(
     });
     let lesson = in_each(|lang| match watchers.len() {
         0 | 1 => Sentence::new(),
-        _ => tinted(emphasized(texts::ONLY_WATCHES[lang]), texts::WATCHES[lang], TextSpan::Watch),
+        _ => {
+            let text = texts::only_watches(&listed(&watchers, lang)).plain(lang);
+            tinted(emphasized(&text), texts::WATCHES[lang], TextSpan::Watch)
+        }
     });
     let has_outcome = !outcome[0].is_empty();
     Some(StoryStep {
@@ -102,6 +106,18 @@ pub(super) fn epilogue(
         census,
         ..StoryStep::default()
     })
+}
+
+/// Returns some programs as the subject of a sentence.
+fn listed(programs: &[Part], lang: Lang) -> String {
+    let name = |part: &Part| match part {
+        Part::Controllers => map::CONTROLLERS[lang].to_lowercase(),
+        Part::Scheduler => map::SCHEDULER[lang].to_lowercase(),
+        other => other.program().to_owned(),
+    };
+    let mut names: Vec<String> = programs.iter().map(name).collect();
+    let last = names.pop().unwrap_or_default();
+    texts::and(&names.join(", "), &last).plain(lang)
 }
 
 /// Returns the step that says what is wrong with an object, in the words of its diagnosis.
@@ -277,10 +293,27 @@ fn remark(act: &Act) -> Option<Texts> {
         }
         (Action::Created, _) if act.is_about_pod() => Some(texts::ONLY_A_RECORD),
         (Action::Scheduled(_), _) => Some(texts::STARTS_NOTHING),
+        (Action::Ready, _) if act.census.is_some() => Some(texts::COUNTS_FOLLOW),
         (Action::Ready, _) if act.is_about_pod() => Some(texts::ONLY_NOW),
+        (Action::Scaled { from: 0, .. }, Some(Observation::Change(_, Action::NewTemplate(_)))) => {
+            Some(texts::HAS_TEMPLATE)
+        }
+        (
+            Action::Scaled { from, to },
+            Some(Observation::Change(other, Action::ReadyReplicas(1..))),
+        ) if to < from && *other != act.object => Some(texts::OLD_CAN_GO),
+        (Action::Deleted, _) if is_collector(&act.actor) => {
+            Some(texts::GOES_WITH_OWNER)
+        }
+        (Action::Released, _) => Some(texts::NO_LONGER_MATCHES),
+        (Action::Tainted(taint), _) if taint.ends_with("NoExecute") => Some(texts::MUST_LEAVE),
         (Action::Stalled, _) => Some(texts::CHAIN_ENDS),
         _ => None,
     }
+}
+
+fn is_collector(actor: &Actor) -> bool {
+    matches!(actor, Actor::Controller(name) if name.trim_start_matches("generic-") == "garbage-collector")
 }
 
 fn is_replacement(act: &Act) -> bool {
@@ -292,6 +325,7 @@ fn label(act: &Act, lang: Lang) -> &str {
     let texts = match &act.action {
         Action::Refused { .. } => labels::REFUSED,
         Action::Cordoned | Action::Uncordoned => labels::CORDON,
+        Action::Released => labels::RELEASE,
         Action::Evicted => labels::EVICT,
         _ if act.is_by_user() => labels::SEND,
         Action::Created if act.is_about_pod() => labels::PODS,

@@ -72,6 +72,8 @@ pub(crate) struct Thread {
     pub root: Root,
     /// As much of the command line as a sentence shows.
     pub line: SmolStr,
+    /// The line's kubectl with its verb, if only one of them changes anything.
+    pub invocation: Option<SmolStr>,
     pub begin: Place,
     pub groups: Vec<Group>,
     /// The number of acts for whose kind there was no room.
@@ -102,6 +104,7 @@ impl Thread {
             subject,
             root,
             line: SmolStr::new_static(""),
+            invocation: None,
             begin,
             groups: Vec::new(),
             omitted: 0,

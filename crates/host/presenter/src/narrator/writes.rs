@@ -140,8 +140,10 @@ impl Narrator {
         // Such a step comes after other changes, of which the last explains nothing.
         let is_last_of_several = matches!(act.action, Action::Completed | Action::Bound(_));
         let change = change.filter(|_| !is_last_of_several);
+        let changes_count =
+            act.is_about_pod() && matches!(act.action, Action::Created | Action::Deleted);
         let change = change.map(|(object, action)| Observation::Change(object, action));
-        act.observation = reconcile.count().filter(|_| act.is_about_pod()).or(change);
+        act.observation = reconcile.count().filter(|_| changes_count).or(change);
         act.trips.splice(0..0, watch.map(|(trip, _)| trip));
         let reconciled = self.thread_of(&reconcile.object);
         cause.max(reconciled).or_else(|| self.thread_of(&act.workload))
@@ -249,7 +251,8 @@ fn is_notable(act: &Act) -> bool {
     match &act.action {
         _ if act.is_by_user() => true,
         _ if BOOKKEEPING.contains(&&*act.object.id.kind) => false,
-        Action::Status | Action::ReadyReplicas(_) => false,
+        Action::Status | Action::ReadyReplicas(_) | Action::Relabeled => false,
+        Action::Released | Action::Adopted => act.is_about_pod(),
         // Binding takes several updates, of which the last one says it all.
         Action::Updated => !act.object.id.kind.starts_with("PersistentVolume"),
         Action::Tainted(taint) | Action::Untainted(taint) => !STATE_TAINTS.contains(&&**taint),

@@ -118,10 +118,7 @@ impl Presenter {
         }
         let narration =
             self.latest().filter(|it| !self.has_played(it)).map(|it| it.narration.clone());
-        let path = || Motion {
-            path: self.fresh().map(Latest::path).unwrap_or_default(),
-            ..Motion::default()
-        };
+        let path = || self.fresh().map(Latest::path).unwrap_or_default();
         let motion = Arc::new(step.map_or_else(path, ShownStep::motion));
         let caption = Arc::new(self.caption(step));
         let told = &mut self.derived.told;

@@ -126,11 +126,7 @@ impl<'a> Builder<'a> {
             let is_drawn = is_users(id) || owners.any(|owner| command.touches(owner));
             let is_frame = id.kind == "Namespace" && is_users_namespace(&id.name);
             match effect {
-                // An owned pod's ghost comes at once, so that nothing moves when the pod has ended.
-                Effect::Deleted if !is_stored || is_drawn && self.owner(id).is_some() => {
-                    contents.objects.push(ghost(id, *effect));
-                }
-                Effect::DryRun | Effect::NotFound | Effect::Refused if !is_stored => {
+                Effect::Deleted | Effect::DryRun | Effect::NotFound | Effect::Refused if !is_stored => {
                     contents.objects.push(ghost(id, *effect));
                 }
                 Effect::Created | Effect::Changed if is_frame => {

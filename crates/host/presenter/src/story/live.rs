@@ -5,7 +5,7 @@ use std::sync::Arc;
 use orrery_cluster::Session;
 use orrery_i18n::{Bilingual, in_each};
 use orrery_sim::{Duration, RecordId, Time};
-use orrery_view::beat::{Beat, BeatKind};
+use orrery_view::beat::{Beat, BeatKind, Motion};
 use orrery_view::story::{Narration, Sentence};
 use orrery_view::subject::{ObjectId, Subject};
 
@@ -127,17 +127,21 @@ impl Latest {
     }
 
     /// Returns the beat that stands for each step on the map, with the step's number.
-    pub(crate) fn path(&self) -> Vec<(usize, Beat)> {
+    pub(crate) fn path(&self) -> Motion {
         let is_outcome = |it: &&Beat| {
             matches!(
                 it.kind,
                 BeatKind::Write | BeatKind::Refused | BeatKind::Missed | BeatKind::Call
             )
         };
-        let steps = (1..).zip(&self.narration.steps);
-        steps
-            .filter_map(|(number, it)| Some((number, it.beats.iter().rfind(is_outcome)?.clone())))
-            .collect()
+        let Narration { steps, key, .. } = &*self.narration;
+        let outcomes = steps.iter().map(|it| it.beats.iter().rfind(is_outcome).cloned());
+        Motion {
+            path: (1..).zip(outcomes).filter_map(|(number, beat)| Some((number, beat?))).collect(),
+            key: key.map(|at| at + 1),
+            controller: key.and_then(|at| steps.get(at)?.story()?.controller.clone()),
+            ..Motion::default()
+        }
     }
 }
 

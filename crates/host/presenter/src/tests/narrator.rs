@@ -51,11 +51,11 @@ const CASES: &[(&str, &[&str], u64)] = &[
     ),
     ("a crash loop", &["kubectl create deployment app --image=busybox -- sh -c 'exit 3'"], 30),
     ("a missing image", &["kubectl create deployment app --image=nginx:no-such-tag"], 20),
-    ("a failed liveness probe", &[&LIVENESS, "wait 10", "incident"], 14),
+    ("a failed liveness probe", &[LIVENESS, "wait 10", "incident"], 14),
     (
         "a failed readiness probe",
         &[
-            &READINESS,
+            READINESS,
             EXPOSE,
             "kubectl exec deploy/web -- rm /usr/share/nginx/html/index.html",
             "incident",
@@ -87,7 +87,7 @@ const CASES: &[(&str, &[&str], u64)] = &[
         ],
         15,
     ),
-    ("a claim", &[&CLAIM], 8),
+    ("a claim", &[CLAIM], 8),
     ("a restart", &[WEB, "kubectl rollout restart deployment web"], 15),
     (
         "a deleted namespace",

@@ -11,6 +11,9 @@ crate::texts! {
     set_image(objects: &str, image: &str) =
         "changed the image of {objects} to `{image}`", "{objects}의 이미지를 `{image}`{으로} 바꿨습니다";
     set_template(objects: &str) = "changed the pod template of {objects}", "{objects}의 파드 템플릿을 바꿨습니다";
+    relabeled(objects: &str) = "changed the labels of {objects}", "{objects}의 레이블을 바꿨습니다";
+    released(objects: &str) = "gave up {objects}", "{objects}{을} 관리 대상에서 제외했습니다";
+    adopted(objects: &str) = "took over {objects}", "{objects}{을} 관리 대상에 포함했습니다";
     cordoned(objects: &str) = "closed {objects} to new pods", "{objects}{을} 스케줄링 대상에서 제외했습니다";
     uncordoned(objects: &str) = "opened {objects} to new pods", "{objects}{을} 다시 스케줄링 대상으로 만들었습니다";
     tainted(objects: &str, taint: &str) =

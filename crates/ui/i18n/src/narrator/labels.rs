@@ -9,6 +9,7 @@ crate::texts! {
     DELETE = "Delete", "삭제";
     EVICT = "Evict", "축출";
     CHANGE = "Change", "변경";
+    RELEASE = "Release", "소유 해제";
     SCALE_UP = "Scale up", "확장";
     SCALE_DOWN = "Scale down", "축소";
     CORDON = "Cordon", "코든";
@@ -40,6 +41,9 @@ crate::texts! {
     changed(name: &str) = "{name} changed", "{name} 변경";
     replicas(count: u32) = "replicas: {count}", "replicas: {count}";
     ready_replicas(count: u32) = "ready: {count}", "준비됨: {count}";
+    NEW_LABELS = "other labels", "레이블 변경";
+    NO_OWNER = "no owner", "소유자 없음";
+    NO_MATCH = "no match", "셀렉터 불일치";
     TEMPLATE = "new template", "새 템플릿";
     is_ready(name: &str) = "{name} is ready", "{name} 준비됨";
     not_ready(name: &str) = "{name} not ready", "{name} NotReady";

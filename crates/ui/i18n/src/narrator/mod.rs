@@ -12,7 +12,7 @@ crate::texts! {
     one(kind: &str, name: &str) = "the {kind} `{name}`", "{kind} `{name}`";
     unnamed(kind: &str) = "a new {kind}", "새 {kind}";
     several(objects: &str) = "`{objects}`", "`{objects}`";
-    first_of(objects: &str, total: u32) = "{objects} (the first of {total})", "{total}개 중 먼저 {objects}";
+    first_of(objects: &str, more: u32) = "{objects} (and later {more} more)", "나머지 {more}개보다 먼저 {objects}";
     among(count: u32, objects: &str) = "`{count} objects`, among them {objects}", "{objects} 등 `오브젝트 {count}개`";
 
     you_did(did: &str) = "You {did}", "{did}";
@@ -58,15 +58,23 @@ crate::texts! {
     KEEPS_THE_COUNT = "It keeps the count, not a particular pod.", "특정 파드가 아니라 개수를 유지합니다.";
     STARTS_NOTHING = "It starts nothing itself.", "직접 실행하지는 않습니다.";
     ONLY_NOW = "Only now does etcd say so.", "이제야 etcd에도 기록됩니다.";
-    CHAIN_ENDS = "The chain goes on from here once it is back.", "복구되면 여기서부터 이어집니다.";
+    COUNTS_FOLLOW = "Its controller has yet to count it.", "컨트롤러는 아직 집계하기 전입니다.";
+    HAS_TEMPLATE = "That one has this template already.", "이 템플릿을 이미 가진 레플리카셋입니다.";
+    OLD_CAN_GO = "So an old pod can go.", "이제 이전 파드를 줄일 수 있습니다.";
+    GOES_WITH_OWNER = "What an object owns goes with it.", "소유자가 삭제되면 함께 삭제됩니다.";
+    NO_LONGER_MATCHES = "It no longer matches the selector.", "셀렉터와 더는 일치하지 않기 때문입니다.";
+    MUST_LEAVE = "Pods that do not tolerate it must leave.", "톨러레이션이 없는 파드는 축출됩니다.";
+    CHAIN_ENDS = "The work waits until that component is back.", "그 컴포넌트가 복구될 때까지 처리되지 않습니다.";
+    controller(name: &str) = "{name} controller", "{name} 컨트롤러";
+    and(others: &str, last: &str) = "The {others} and {last}", "{others}, {last}";
 
     outcome(workload: &str, ready: u32, wanted: u32) =
         "In the end, `{ready} of {wanted}` pods of `{workload}` are ready.",
         "그 결과 `{workload}`의 파드 `{wanted}개 중 {ready}개`가 준비되었습니다.";
     outcome_of_all(ready: u32, total: u32) =
         "In the end, `{ready} of {total}` pods are ready.", "그 결과 파드 `{total}개 중 {ready}개`가 준비되었습니다.";
-    ONLY_WATCHES = "None of these programs called another: each watches the API server, and writes back to it.",
-        "이 컴포넌트들은 서로를 호출하지 않았습니다. 모두 API 서버를 watch하고, API 서버에 쓸 뿐입니다.";
+    only_watches(programs: &str) = "{programs} never called one another: each watches the API server.",
+        "{programs}{은} 서로를 호출하지 않고, 모두 API 서버를 watch합니다.";
     WATCHES = "watches", "watch";
     steps_omitted(count: usize) = "{count} more step{s} of this story did not fit.", "나머지 {count}단계는 생략했습니다.";
     has_problem(objects: &str) = "Something is wrong with {objects}.", "{objects}에 문제가 있습니다.";

@@ -12,6 +12,7 @@ crate::texts! {
     ready_count(objects: &str, count: u32) =
         "`{count} ready pod{s}` in {objects}", "{objects}의 준비된 파드가 `{count}개`인 것";
     new_endpoints(service: &str) = "that the endpoints of `{service}` changed", "`{service}`의 엔드포인트가 바뀐 것";
+    new_labels(objects: &str) = "other labels on {objects}", "{objects}의 레이블이 바뀐 것";
     changed(objects: &str) = "a change to {objects}", "{objects}의 변경";
 
     too_few(present: u32, wanted: u32) = "`{present} of {wanted}` pods", "파드가 `{wanted}개 중 {present}개`인 것";
@@ -29,7 +30,7 @@ crate::texts! {
     PROBE_PASSED = "the readiness probe succeed", "readiness 프로브가 성공한 것";
     silence(node: &str) = "no more heartbeats from `{node}`", "`{node}`의 하트비트가 끊긴 것";
     toleration_ended(node: &str, seconds: i64) =
-        "a pod tolerate the taint of `{node}` for its whole {seconds} s", "`{node}`의 테인트에 대한 톨러레이션 {seconds}초가 지난 것";
+        "that the {seconds} s for which a pod tolerates the taint of `{node}` were over", "`{node}`의 테인트에 대한 톨러레이션 {seconds}초가 지난 것";
     not_tolerated(node: &str) = "a taint on `{node}` that a pod does not tolerate", "파드가 톨러레이션하지 않는 `{node}`의 테인트";
     load(resource: &str, percent: i64, target: i64) =
         "`{percent} %` {resource} use against a target of {target} %", "{resource} 사용률이 `{percent}%`(목표 {target}%)인 것";

@@ -86,6 +86,12 @@ pub fn actor(actor: &Actor, lang: Lang) -> String {
     name.plain(lang)
 }
 
+/// Returns what a controller is called, without the word for a controller.
+#[doc(hidden)]
+pub fn controller_name(name: &str, lang: Lang) -> &str {
+    names::controller(name, lang)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

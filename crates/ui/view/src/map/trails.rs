@@ -13,8 +13,10 @@ const LETTER: f64 = 6.7;
 const LABEL_HEIGHT: f64 = 18.0;
 /// The width of a step's number.
 const NUMBER: f64 = 18.0;
+/// The most steps of one lane that get a number, beside the one that the caption tells.
+const NUMBERS_MAX: usize = 2;
 /// The shares of a lane at which a label may stand, the best first.
-const ALONG: [f64; 7] = [0.5, 0.4, 0.6, 0.3, 0.7, 0.2, 0.8];
+const ALONG: [f64; 9] = [0.5, 0.4, 0.6, 0.3, 0.7, 0.2, 0.8, 0.1, 0.9];
 
 /// The map as the page has measured it, relative to its own corner.
 #[derive(Clone, PartialEq, Debug, Default)]
@@ -54,9 +56,17 @@ pub struct Trail {
 pub struct Label {
     pub kind: BeatKind,
     pub text: String,
-    /// The numbers of the steps that it stands for.
-    pub numbers: Vec<usize>,
+    /// The number of its step, and whether the caption tells that step.
+    pub number: Option<usize>,
+    pub is_key: bool,
     pub center: Point,
+}
+
+impl Label {
+    fn of(beat: &Beat, lang: usize) -> Self {
+        let text = beat.label[lang].to_string();
+        Self { kind: beat.kind, text, number: None, is_key: false, center: Point::default() }
+    }
 }
 
 #[derive(Clone, PartialEq, Debug, Default)]
@@ -141,6 +151,10 @@ impl Measures {
             BeatKind::Watch | BeatKind::Missed => {
                 around(point(etcd.x + 5.0, etcd.y), &[-24.0, 34.0, 16.0])
             }
+            // The watch lane runs beside a controller's wire.
+            BeatKind::Refused if beat.program != Location::Terminal => {
+ vec![point(disc.x, program.disc.y - 12.0), below(52.0)]
+}
             BeatKind::Refused | BeatKind::Request | BeatKind::Reply => {
                 let middle = self.hub.write_from(&beat.program, program).at(0.5);
                 [around(middle, &[-16.0, 16.0]), around(etcd, &[16.0])].concat()
@@ -174,7 +188,7 @@ impl Placer<'_> {
     fn place(&mut self, label: Label, places: &dyn Fn(f64) -> Vec<Point>) -> bool {
         let text =
             if label.text.is_empty() { 0.0 } else { columns(&label.text) as f64 * LETTER + 16.0 };
-        let width = text + NUMBER * label.numbers.len() as f64;
+        let width = text + label.number.map_or(0.0, |_| NUMBER);
         let bounds = self.measures.bounds;
         let boxed = |at: Point| {
             let x = (at.x - width / 2.0).min(bounds.w - width - 2.0).max(2.0);
@@ -210,7 +224,7 @@ pub fn draw(motion: &Motion, measures: &Measures, lang: usize) -> Drawing {
     trails.extend(motion.running.as_ref().and_then(|beat| measures.trail(beat, true)));
     let mut placer = Placer { measures, taken: Vec::new(), labels: Vec::new() };
     place_words(&mut placer, motion, lang);
-    place_numbers(&mut placer, &motion.path, lang);
+    place_numbers(&mut placer, motion, lang);
     let watchers =
         measures.programs.iter().filter(|it| motion.has_lanes && it.0 != Location::Terminal);
     let lanes = watchers.map(|(location, program)| measures.hub.watch_to(location, program).path());
@@ -237,20 +251,18 @@ fn place_words(placer: &mut Placer<'_>, motion: &Motion, lang: usize) {
         beats.iter().enumerate().filter(is_latest).map(|(_, it)| *it).collect();
     latest.retain(|beat| !beat.label[lang].is_empty());
     // Where room is short, what a program concluded and wrote says more than what it received.
-    latest.sort_by_key(|beat| beat.kind == BeatKind::Watch);
-    for beat in latest {
-        let text = beat.label[lang].to_string();
-        let label = Label { kind: beat.kind, text, numbers: Vec::new(), center: Point::default() };
-        let measures = placer.measures;
-        placer.place(label, &|width| measures.places(beat, width));
+    let (events, others): (Vec<&Beat>, Vec<&Beat>) =
+        latest.into_iter().partition(|beat| beat.kind == BeatKind::Watch);
+    let measures = placer.measures;
+    for beat in others.into_iter().chain(events) {
+        placer.place(Label::of(beat, lang), &|width| measures.places(beat, width));
     }
 }
 
-/// Numbers each lane of a path with its steps, and adds the last one's words where they fit.
-fn place_numbers(placer: &mut Placer<'_>, path: &[(usize, Beat)], lang: usize) {
-    const NUMBERS_MAX: usize = 3;
+/// Numbers the steps of a path on their lanes. The latest of a lane gets its words, if they leave
+/// room for the other numbers.
+fn place_numbers(placer: &mut Placer<'_>, motion: &Motion, lang: usize) {
     let measures = placer.measures;
-    let mut numbered: Vec<Lane> = Vec::new();
     let lane_of = |beat: &Beat| {
         let program = measures.program(&beat.program)?;
         Some(match beat.kind {
@@ -259,29 +271,29 @@ fn place_numbers(placer: &mut Placer<'_>, path: &[(usize, Beat)], lang: usize) {
             _ => measures.hub.write_from(&beat.program, program),
         })
     };
-    for (_, beat) in path.iter().rev() {
-        let Some(lane) = lane_of(beat).filter(|it| !numbered.contains(it)) else { continue };
-        let own = path.iter().filter(|(_, it)| lane_of(it).as_ref() == Some(&lane));
-        let numbers: Vec<usize> = own.map(|(number, _)| *number).take(NUMBERS_MAX).collect();
-        let label = |text: &str| Label {
-            kind: beat.kind,
-            text: text.into(),
-            numbers: numbers.clone(),
-            center: Point::default(),
-        };
-        let places = |_| ALONG.iter().map(|share| lane.at(*share)).collect();
-        let has_room = lane.length() > columns(&beat.label[lang]) as f64 * LETTER + 50.0;
-        if !(has_room && placer.place(label(&beat.label[lang]), &places)) {
-            placer.place(label(""), &places);
-        }
-        numbered.push(lane);
+    let is_key = |it: &&(usize, Beat)| Some(it.0) == motion.key;
+    let key = motion.path.iter().find(is_key);
+    // The lane to etcd carries what the caption tells.
+    if let Some((_, beat)) =
+        key.filter(|it| it.1.kind == BeatKind::Write)
+    {
+        placer.place(Label::of(beat, lang), &|width| measures.places(beat, width));
     }
-    // The lane to etcd carries what the first program that reacted has written.
-    let mut writes = path.iter().map(|(_, beat)| beat).filter(|it| it.kind == BeatKind::Write);
-    if let Some(beat) = writes.find(|it| it.program != Location::Terminal) {
-        let text = beat.label[lang].to_string();
-        let label = Label { kind: beat.kind, text, numbers: Vec::new(), center: Point::default() };
-        placer.place(label, &|width| measures.places(beat, width));
+    let others = motion.path.iter().rev().filter(|it| !is_key(it));
+    for step @ (number, beat) in key.into_iter().chain(others) {
+        let Some(lane) = lane_of(beat) else { continue };
+        let sharing = motion.path.iter().filter(|(_, it)| lane_of(it).as_ref() == Some(&lane));
+        let sharing: Vec<usize> = sharing.map(|(number, _)| *number).collect();
+        if !is_key(&step) && !sharing.iter().rev().take(NUMBERS_MAX).any(|it| it == number) {
+            continue;
+        }
+        let label = Label { number: Some(*number), is_key: is_key(&step), ..Label::of(beat, lang) };
+        let needed = columns(&label.text) as f64 * LETTER + (2 * sharing.len() + 1) as f64 * NUMBER;
+        let has_words = sharing.last() == Some(number) && !label.is_key && lane.length() > needed;
+        let places = |_| ALONG.iter().map(|share| lane.at(*share)).collect();
+        if !(has_words && placer.place(label.clone(), &places)) {
+            placer.place(Label { text: String::new(), ..label }, &places);
+        }
     }
 }
 
