@@ -144,8 +144,8 @@ pub struct Page {
 }
 
 impl Page {
-    /// Creates a page configured by `params`, waiting for an engine with this seed, and provides its
-    /// context.
+    /// Creates a page configured by `params`, waiting for an engine with this seed, and provides
+    /// its context.
     pub fn provide(params: &UrlParams, seed: u64, library: &Library) -> Context {
         let store = ViewStore::new(if params.embed { Frame::Embed } else { Frame::Page });
         let lang = RwSignal::new(params.lang);

@@ -9,14 +9,16 @@
 // that sends no cache headers: `first-cluster`, until the live cluster is up; `first-pod`, until a
 // pod runs after immediately pressing Apply and skipping its story.
 // `return-cluster` is `first-cluster` on a second visit, from a host that allows caching.
-// `first-figure`, `first-posters`, `offline-pod`, `large-10000`, `large-150000`, `boutique`,
-// `findings-boutique` and `stress-test` run only when they are named.
+// `first-beat` is that first visit until something travels in the story.
+// It, `beat-frame-p95`, `first-figure`, `first-posters`, `offline-pod`, `large-10000`,
+// `large-150000`, `boutique`, `findings-boutique` and `stress-test` run only when they are named.
 
 import { measureBoutique, measureFindings } from "./lib/app-benchmark.mjs";
 import { Connection } from "./lib/connection.mjs";
 import { measureFigure, measureOffline, measurePosters } from "./lib/figure-benchmarks.mjs";
 import { largeBenchmarks, measureLarge } from "./lib/large-benchmarks.mjs";
 import { Playground } from "./lib/playground.mjs";
+import { measureBeats } from "./lib/story-benchmarks.mjs";
 import { measureStress } from "./lib/stress.mjs";
 
 const timeoutMinutes = 20;
@@ -28,7 +30,7 @@ const runningPod = { selector: ".pod__face", text: "Running" };
 const connection = new Connection({ bitsPerSecond: 10_000_000, roundTripMs: 20 });
 
 const requested = process.argv.slice(2);
-const outside = [...startupBenchmarks, ...Object.keys(largeBenchmarks), "stress-test", "boutique", "findings-boutique", "return-cluster", "first-figure", "first-posters", "offline-pod"];
+const outside = [...startupBenchmarks, ...Object.keys(largeBenchmarks), "stress-test", "boutique", "findings-boutique", "return-cluster", "first-figure", "first-posters", "offline-pod", "first-beat", "beat-frame-p95"];
 const inPage = requested.filter((name) => !outside.includes(name));
 
 if (requested.includes("boutique")) await open(new Playground(), measureBoutique);
@@ -47,6 +49,8 @@ if (!requested.length || requested.some((name) => startupBenchmarks.includes(nam
 if (!requested.length || requested.includes("return-cluster")) {
   await open(new Playground({ compressed: true, connection, cacheable: true }), measureReturn);
 }
+if (requested.includes("first-beat")) await open(new Playground({ compressed: true, connection }), measureFirstBeat);
+if (requested.includes("beat-frame-p95")) await open(new Playground(), measureBeats);
 if (requested.includes("first-figure")) await open(new Playground({ compressed: true, connection }), measureFigure);
 if (requested.includes("first-posters")) await open(new Playground({ compressed: true }), measurePosters);
 if (requested.includes("offline-pod")) {
@@ -91,6 +95,23 @@ async function measureStartup(playground) {
     const median = seconds[index].sort((a, b) => a - b)[Math.floor(runs / 2)];
     console.log(`${name}-browser ${median.toFixed(2)} s`);
   }
+}
+
+async function measureFirstBeat(playground) {
+  const seconds = [];
+  for (let run = 0; run < runs; run += 1) {
+    let start;
+    const prepare = () => (start = Date.now());
+    await playground.visit({ prepare, paused: false, motion: "no-preference" }, async (page) => {
+      await page.locator("#apply").click();
+      await page.evaluate(untilShown, { selector: ".motion__traveller", text: "" });
+      seconds.push((Date.now() - start) / 1000);
+      // A download that the visit's end cuts off would count as an error.
+      await page.evaluate(untilShown, { selector: ".page:not([data-booting], [data-preview])", text: "" });
+    });
+  }
+  const median = seconds.sort((a, b) => a - b)[Math.floor(runs / 2)];
+  console.log(`first-beat-browser ${median.toFixed(2)} s`);
 }
 
 async function measureReturn(playground) {

@@ -1,6 +1,7 @@
 // Takes the pictures of the manual and the README, in both languages: `cargo xtask picture`.
 //
-// Arguments choose pictures by name; `figures` stands for those of web/poster/figures.
+// Arguments choose pictures by name; `figures` stands for those of web/poster/figures, and `film`
+// for the README's animation.
 // ImageMagick reduces their colors, for the site's size budget.
 
 import { execFileSync } from "node:child_process";
@@ -8,6 +9,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { basename } from "node:path";
 import { fileURLToPath } from "node:url";
 import { chromium } from "playwright-core";
+import { filmStory } from "./lib/animation.mjs";
 import { launchOptions, Profile } from "./lib/browser.mjs";
 import { embedOf, figures, fileOf, frames, trace } from "./lib/figures.mjs";
 import { link } from "./lib/link.mjs";
@@ -59,8 +61,12 @@ const PICTURES = {
     colors: 255,
     async act(page) {
       await page.locator("#apply").click();
-      await page.locator(".steps__go").nth(4).click();
+      await page.locator(".steps__go").nth(3).click();
     },
+  },
+  "use/story": {
+    script: scriptOf(web(3), 20, "kubectl delete $(kubectl get pods -o name | head -1)", 3),
+    act: (page) => page.getByRole("button", { name: /^(Details|상세)$/ }).click(),
   },
   "start/drain": { script: scriptOf(web(3), 20, "kubectl drain node-2 --ignore-daemonsets", 20), clip: CENTRE },
   "start/tutorial": {
@@ -200,8 +206,17 @@ async function traceFigure(name, lang) {
   console.log(`web/poster/figures/${name} (${lang})`);
 }
 
+/** @param {string} lang */
+async function film(lang) {
+  const file = `.github/story${lang === "ko" ? ".ko" : ""}.gif`;
+  /** @type {any} */
+  const options = { lang, size: { width: 1180, height: 600 }, paused: false, motion: "no-preference", realTime: true };
+  await playground.visit(options, (/** @type {Page} */ page) => filmStory(page, inDocs(`../${file}`)));
+  console.log(file);
+}
+
 const requested = process.argv.slice(2);
-const names = [...Object.keys(PICTURES).map((name) => basename(name)), "figures"];
+const names = [...Object.keys(PICTURES).map((name) => basename(name)), "figures", "film"];
 const unknown = requested.find((name) => !names.includes(name));
 if (unknown) {
   console.error(`No picture is named ${unknown}. The names are: ${names.join(", ")}`);
@@ -220,6 +235,7 @@ try {
   for (const name of requested.length === 0 || requested.includes("figures") ? Object.keys(figures) : []) {
     for (const lang of ["en", "ko"]) await traceFigure(name, lang);
   }
+  for (const lang of requested.length === 0 || requested.includes("film") ? ["en", "ko"] : []) await film(lang);
 } finally {
   await playground.stop();
   await browser.close();

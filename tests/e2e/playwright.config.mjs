@@ -6,7 +6,7 @@ import { isExhaustive } from "./lib/scope.mjs";
 
 export default defineConfig({
   testMatch: "*.spec.mjs",
-  testIgnore: isExhaustive ? [] : ["firefox", "module", "package", "sites", "webkit"].map((name) => `${name}.spec.mjs`),
+  testIgnore: isExhaustive ? [] : ["firefox", "module", "monkey", "package", "sites", "webkit"].map((name) => `${name}.spec.mjs`),
   outputDir: "../../target/e2e",
   reporter: [["list"], ["./lib/reporter.mjs"]],
   forbidOnly: Boolean(process.env.CI),

@@ -42,7 +42,7 @@ test("the scrubber names commands, rewinds and marks failed requests, and a step
     await decision.waitFor();
     await press(page, "Back to now");
     await see(page, ".caption", "You scaled the Deployment web from 1 to 2.");
-    await see(page, ".scrubber__count", "2 of 2");
+    await see(page, ".scrubber__count", "2 ready");
 
     await run(page, "kubectl expose deployment web --port=80 --target-port=81; sleep 9; traffic start web");
     await playUntil(page, page.locator(".scrubber__failure"));

@@ -1,4 +1,4 @@
-//! Records the first cluster, its story and the narrated lessons with the engine that was just built.
+//! Records the first cluster, its story and the narrated lessons with the new engine.
 //!
 //! Invariant: a recording is reused only for the same engine and the same lesson.
 

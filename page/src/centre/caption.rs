@@ -53,6 +53,7 @@ pub fn Caption() -> impl IntoView {
         let is_its = move |it: &&CaptionButton| std::mem::discriminant(*it) == kind;
         button(cx, memo(move || caption.with(|it| it.buttons.iter().find(is_its).cloned())))
     };
+    let last_work = move || workspace::last_work::button(cx.to());
     view! {
         <div class="caption">
             {number}
@@ -63,7 +64,7 @@ pub fn Caption() -> impl IntoView {
                 </p>
             </div>
             <For each=buttons key=|kind| *kind children=of_kind/>
-            {move || (kind.get() == CaptionKind::Empty).then(|| workspace::last_work::button(cx.to()))}
+            {move || (kind.get() == CaptionKind::Empty).then(last_work)}
             <Rewound/>
         </div>
     }

@@ -67,6 +67,7 @@ pub fn RaftSandbox() -> impl IntoView {
         format!("--members:{members};--name:{name_chars};--haste:{}", haste.get())
     };
     let has_lesson = memo(move || cx.mode.has_lesson());
+    let has_toolbar = move || cx.mode.is_embed() || has_lesson.get() || cx.layout.is_phone.get();
     let has_learner =
         distinct(move || cx.store.raft.with(|it| it.members.iter().any(|it| it.is_learner)));
     view! {
@@ -85,7 +86,7 @@ pub fn RaftSandbox() -> impl IntoView {
                     <logs::Logs/>
                     <writes::Writes/>
                 </div>
-                <Show when=move || cx.mode.is_embed() || has_lesson.get() || cx.layout.is_phone.get()>
+                <Show when=has_toolbar>
                     <panel::Toolbar/>
                 </Show>
             </div>

@@ -57,6 +57,7 @@ pub fn list(cx: StoryContext) -> AnyView {
         open_if_live(cx);
         cx.after_story(Box::new(move || cx.dialog.set(Some(Dialog::Share))));
     };
+    let step_at = move |at: usize| memo(move || steps.with(|it| it.get(at).cloned()));
     let section = move || {
         view! {
             <section class="happened">
@@ -71,7 +72,7 @@ pub fn list(cx: StoryContext) -> AnyView {
                     <For
                         each=move || 0..count.get()
                         key=|at| *at
-                        children=move |at| item(cx, at, memo(move || steps.with(|it| it.get(at).cloned())), now)
+                        children=move |at| item(cx, at, step_at(at), now)
                     />
                 </ol>
             </section>
@@ -132,7 +133,7 @@ fn item(
                     <span class:unseen=is_failure>{at + 1}</span>
                 </span>
                 <span class="walkthrough__title">{texts}</span>
-                {move || step.get().and_then(|it| it.story()?.census.clone()).map(|it| census(cx, it))}
+                {move || Some(census(cx, step.get()?.story()?.census.clone()?))}
             </button>
         </li>
     }

@@ -98,7 +98,7 @@ pub fn play_first(cx: StoryContext) {
     cx.send(Intent::Story(StoryAction::PlayFirst));
 }
 
-/// Opens the story of a command or an incident at its first step. Closing it returns to the present.
+/// Opens the story of a command or an incident at its first step.
 pub fn open(cx: StoryContext, subject: Subject) {
     set_if_changed(cx.story.is_awaited, false);
     cx.send(Intent::Story(StoryAction::Open(subject)));

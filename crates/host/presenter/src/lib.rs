@@ -16,8 +16,8 @@
 //!   shown. Charts read checkpoints, so nothing is sampled. `panel::why` lays out a diagnosis.
 //! - `inspector::periodic` follows the written object where a chain of causes reaches a periodic
 //!   sync, because another object may have set the timer.
-//! - `narrator` follows the causes in the records to say who saw what, and did what. `story` lets it
-//!   read the session, or a copy that runs ahead. `walkthrough` plays the steps, and those of a
+//! - `narrator` follows the causes in the records to say who saw what, and did what. `story` lets
+//!   it read the session, or a copy that runs ahead. `walkthrough` plays the steps, and those of a
 //!   narrated lesson. `caption` chooses the sentence above the picture.
 //! - `past` tries a line that is typed in the past on a copy, and a read starts no branch.
 //! - `stored` lists the user's objects below their owners, and follows the last command. Records

@@ -125,7 +125,7 @@ impl Relay {
         self.out.extend(opened);
     }
 
-    /// Keeps the recording of the example's story, which plays if its Apply comes before the engine.
+    /// Keeps the recording of the example's story, which plays if Apply comes before the engine.
     #[doc(hidden)]
     pub fn offer_story(&mut self, recording: Recording) {
         self.story = Some(recording);

@@ -189,7 +189,7 @@ fn scene(group: &Group, position: u64) -> Scene {
     Scene { act, objects, count: if is_whole { group.run } else { 1 }, total }
 }
 
-/// Shows the first pod becoming ready, instead of a faster one, unless something else reacts to that.
+/// Shows the first pod becoming ready, instead of a faster one, unless anything reacts to that.
 fn stay_with_first_pod(groups: &[&Group], scenes: &mut [Scene], position: u64) {
     let is_ready = |it: &&Group| it.first.action == Action::Ready && it.first.is_about_pod();
     let Some(at) = groups.iter().position(is_ready) else { return };

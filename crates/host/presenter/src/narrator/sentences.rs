@@ -302,9 +302,7 @@ fn remark(act: &Act) -> Option<Texts> {
             Action::Scaled { from, to },
             Some(Observation::Change(other, Action::ReadyReplicas(1..))),
         ) if to < from && *other != act.object => Some(texts::OLD_CAN_GO),
-        (Action::Deleted, _) if is_collector(&act.actor) => {
-            Some(texts::GOES_WITH_OWNER)
-        }
+        (Action::Deleted, _) if is_collector(&act.actor) => Some(texts::GOES_WITH_OWNER),
         (Action::Released, _) => Some(texts::NO_LONGER_MATCHES),
         (Action::Tainted(taint), _) if taint.ends_with("NoExecute") => Some(texts::MUST_LEAVE),
         (Action::Stalled, _) => Some(texts::CHAIN_ENDS),

@@ -126,7 +126,9 @@ impl<'a> Builder<'a> {
             let is_drawn = is_users(id) || owners.any(|owner| command.touches(owner));
             let is_frame = id.kind == "Namespace" && is_users_namespace(&id.name);
             match effect {
-                Effect::Deleted | Effect::DryRun | Effect::NotFound | Effect::Refused if !is_stored => {
+                Effect::Deleted | Effect::DryRun | Effect::NotFound | Effect::Refused
+                    if !is_stored =>
+                {
                     contents.objects.push(ghost(id, *effect));
                 }
                 Effect::Created | Effect::Changed if is_frame => {

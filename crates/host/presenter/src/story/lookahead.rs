@@ -1,4 +1,4 @@
-//! Works out the steps of a story: the narrator reads a copy of the session until the story is over.
+//! Works out the steps of a story: the narrator reads a copy of the session to the story's end.
 
 use orrery_api::Object;
 use orrery_cluster::{Limit, Session, Stepped};

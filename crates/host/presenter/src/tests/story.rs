@@ -185,6 +185,14 @@ fn a_link_opens_the_story_of_a_command_or_an_incident() {
 }
 
 #[test]
+fn a_stored_link_to_an_incident_opens_its_story() {
+    let path = orrery_testkit::recordings("stored").join("0.10.0/incident.link");
+    let page = Page::opened(std::fs::read_to_string(path).unwrap().trim());
+    assert!(page.sentence().contains("exit with code 3"), "{}", page.sentence());
+    assert_eq!(page.headline.number, Some((1, 3)));
+}
+
+#[test]
 fn a_command_ends_the_story_without_a_branch() {
     let apply = Intent::Apply { file: "app.yaml".into(), text: CONFIG_MAP.into() };
     for command in [Intent::Type("kubectl get pods".into()), apply] {

@@ -25,7 +25,7 @@ fn check_beat(page: &Page, beat: &Beat) {
         }
         (BeatKind::Watch, Record::Message(it)) => {
             let kind = &beat.row.as_ref().unwrap().kind;
-            matches!(it.said, PayloadSummary::Events(_, resource, ..) if resource.info().kind == *kind)
+            matches!(it.said, PayloadSummary::Events(_, of, ..) if of.info().kind == *kind)
                 && at(it.to) == beat.program
                 && is_server(it.from)
         }

@@ -1,7 +1,7 @@
 //! The narrator's phrases, which the presenter joins into sentences: who saw what, and did what.
 //!
-//! Backticks enclose what is emphasized. An argument named `objects`, `seen` or `did` is itself such
-//! a phrase.
+//! Backticks enclose what is emphasized. An argument named `objects`, `seen` or `did` is itself
+//! such a phrase.
 
 pub mod brief;
 pub mod did;

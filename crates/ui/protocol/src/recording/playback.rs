@@ -109,7 +109,7 @@ impl Playback {
         self.needs_engine
     }
 
-    /// Asks for the engine. A lesson's autoplay stops for it; a story's engine is on its way anyway.
+    /// Asks for the engine. A lesson's autoplay stops for it; a story's engine is on its way.
     pub(crate) fn request_engine(&mut self) {
         self.needs_engine = true;
         if !self.is_story {

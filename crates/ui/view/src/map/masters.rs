@@ -29,8 +29,8 @@ pub fn is_well(master: &MasterView, masters: &[MasterView], cuts: &[Cut]) -> boo
         && !masters.iter().any(is_cut)
 }
 
-/// Returns whether a master is unwell in a way that the control plane, drawn as one, cannot show. It
-/// can show that no master runs a scheduler, or a controller manager.
+/// Returns whether a master is unwell in a way that the control plane, drawn as one, cannot show.
+/// It can show that no master runs a scheduler, or a controller manager.
 pub fn differs(master: &MasterView, masters: &[MasterView], cuts: &[Cut]) -> bool {
     let unless_all_stopped = |duty: fn(&MasterView) -> Option<Duty>| {
         duty(master).or(masters.iter().all(|it| duty(it).is_none()).then_some(Duty::Standby))

@@ -1,7 +1,7 @@
 //! The choices of the map that depend on counts and sizes. `style/map.css` places its parts.
 //!
 //! - `masters`: the masters as one control plane. `wire`: the wire that a message takes.
-//! - `route`: the way that a beat travels; `trails`: what is drawn of it, and where its words stand.
+//! - `route`: the way that a beat travels; `trails`: what is drawn of it, with its words.
 //! - `seats`: which place each pod has on its node. `floor`: where those places are.
 //!
 //! Invariant: no choice depends on the selection.

@@ -153,8 +153,8 @@ impl Measures {
             }
             // The watch lane runs beside a controller's wire.
             BeatKind::Refused if beat.program != Location::Terminal => {
- vec![point(disc.x, program.disc.y - 12.0), below(52.0)]
-}
+                vec![point(disc.x, program.disc.y - 12.0), below(52.0)]
+            }
             BeatKind::Refused | BeatKind::Request | BeatKind::Reply => {
                 let middle = self.hub.write_from(&beat.program, program).at(0.5);
                 [around(middle, &[-16.0, 16.0]), around(etcd, &[16.0])].concat()
@@ -274,9 +274,7 @@ fn place_numbers(placer: &mut Placer<'_>, motion: &Motion, lang: usize) {
     let is_key = |it: &&(usize, Beat)| Some(it.0) == motion.key;
     let key = motion.path.iter().find(is_key);
     // The lane to etcd carries what the caption tells.
-    if let Some((_, beat)) =
-        key.filter(|it| it.1.kind == BeatKind::Write)
-    {
+    if let Some((_, beat)) = key.filter(|it| it.1.kind == BeatKind::Write) {
         placer.place(Label::of(beat, lang), &|width| measures.places(beat, width));
     }
     let others = motion.path.iter().rev().filter(|it| !is_key(it));
