@@ -117,7 +117,9 @@ fn reveal_pasted_problem(cx: EditorContext) -> impl Fn(&web_sys::Event) {
 /// Returns whether the cluster is up, and has played the time that passed while it loaded.
 fn has_cluster_caught_up(cx: EditorContext) -> bool {
     let (booting, speed) = cx.store.clock.with(|clock| (clock.booting, clock.speed));
-    !booting && cx.engine.with_host(|host| host.speed()) <= Some(speed)
+    // The example's story plays from a recording while the engine is still on its way.
+    let is_early = cx.engine.shows_recording.get() && !cx.mode.is_embed();
+    !booting && !is_early && cx.engine.with_host(|host| host.speed()) <= Some(speed)
 }
 
 /// Loads CodeMirror. On failure the text area stays.
