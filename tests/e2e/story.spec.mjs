@@ -114,7 +114,7 @@ test("a deleted pod is told while time runs on, and its story is shared as a lin
     await assertAccessible(page);
     await press(page, "Share this story");
     const link = await page.locator(".share input").first().inputValue();
-    const frame = await page.locator(".share textarea").first().inputValue();
+    const frame = await page.locator(".share__line").innerText();
     return [link, frame.match(/ src="([^"]+)"/)?.[1].replaceAll("&amp;", "&") ?? frame];
   });
   for (const url of urls.map((/** @type {string} */ it) => new URL(it))) {
