@@ -7,6 +7,7 @@
 //! - `descriptions`: which intents wait for the texts of `kubectl explain`.
 //! - `worker`: the client of an engine in a Web Worker.
 //! - `pace`: how much the engine simulates in each frame.
+//! - `pacer`: the timing of a story's steps and beats.
 //!
 //! A recording's `Playback` handles the intents that step, play, or request a view that the step
 //! has. Any other intent is queued while the page downloads the engine, though steps still turn
