@@ -164,6 +164,11 @@ impl<P> Network<P> {
         self.hosts[usize::from(from.host.0)].search_stream(from.port, to).is_ok()
     }
 
+    /// Returns whether `end` still has a stream to a `peer` that has vanished since.
+    pub fn is_half_open(&self, end: Address, peer: Address) -> bool {
+        self.half_open.contains(&(end, peer))
+    }
+
     /// Returns whether `host` is powered on.
     pub fn is_up(&self, host: HostId) -> bool {
         self.hosts[usize::from(host.0)].up

@@ -23,7 +23,7 @@ use orrery_userland::shell::{Dialect, Shell};
 use orrery_userland::{self as userland, Attachment, Flavour, ProcessEnv, ProgramState};
 
 /// The programs that the terminal implements itself.
-const TERMINAL_PROGRAMS: [&str; 30] = [
+const TERMINAL_PROGRAMS: [&str; 31] = [
     "cloud",
     "curl",
     "docker",
@@ -53,6 +53,7 @@ const TERMINAL_PROGRAMS: [&str; 30] = [
     "traffic",
     "vi",
     "vim",
+    "virsh",
     "wget",
 ];
 /// Shells and process utilities, in addition to the common programs.
@@ -492,7 +493,8 @@ impl userland::World for Workstation {
             "openssl" if input.is_none() && host::openssl_reads_stdin(args) => {
                 return ProgramState::NeedsStdin;
             }
-            "cloud" | "openssl" | "scp" | "ssh" | "ssh-copy-id" | "ssh-keygen" | "traffic" => {
+            "cloud" | "openssl" | "scp" | "ssh" | "ssh-copy-id" | "ssh-keygen" | "traffic"
+            | "virsh" => {
                 return self.request_from_host(id, argv, input);
             }
             _ if self.current_env_id > 0 && host::is_tool(name) => {

@@ -134,6 +134,11 @@ impl LoadBalancer {
         self.backends.iter().map(|backend| (backend.address, backend.up))
     }
 
+    /// Returns whether a backend that is still up has failed its last health check.
+    pub fn is_failing(&self, backend: Address) -> bool {
+        self.backends.iter().any(|it| it.address == backend && it.up && it.streak > 0)
+    }
+
     fn check(&mut self, out: &mut Outbox<Probe, Check, Record>) {
         let timed_out: Vec<Address> =
             self.backends.iter().filter(|b| b.check_pending).map(|b| b.address).collect();

@@ -132,7 +132,7 @@ pub use external_clients::{ExternalEvent, ExternalPayload, LINES_MAX, Outside};
 pub use logins::{kind::LOCAL_STORAGE, shell_word};
 pub use logs::{LogLine, LogStore, Search};
 pub use origin::{Origin, Writer, led_to, request_for};
-pub use record::Record;
+pub use record::{Record, is_high_churn};
 #[doc(hidden)]
 pub use session::run_of;
 pub use session::{
@@ -348,6 +348,17 @@ impl Cluster {
     #[doc(hidden)]
     pub fn balancer(&self) -> &LoadBalancer {
         &self.sim.balancer
+    }
+
+    /// Returns the address that the terminal called last for the API, and the apiserver behind it.
+    /// There is none if the load balancer has closed the connection.
+    #[doc(hidden)]
+    pub fn terminal_connection(
+        &self,
+    ) -> Option<(orrery_sim::Address, Option<orrery_sim::Address>)> {
+        let called = self.sim.terminal_server?;
+        let is_balanced = called == self.sim.balancer_address;
+        Some((called, if is_balanced { self.sim.terminal_backend } else { Some(called) }))
     }
 
     /// Returns the user's terminal.

@@ -145,7 +145,8 @@ impl Record {
 
 /// Returns whether an etcd key holds high-churn data that is not worth keeping: leases, renewed
 /// every few seconds, and events, deleted after an hour.
-fn is_high_churn(key: &str) -> bool {
+#[doc(hidden)]
+pub fn is_high_churn(key: &str) -> bool {
     let Some(rest) = key.strip_prefix(apiserver::PREFIX) else { return false };
     let is_of = |kind: &str| {
         rest.strip_prefix(kind).is_some_and(|name| name.is_empty() || name.starts_with('/'))
@@ -248,6 +249,13 @@ impl Payload for Record {
                 Some(Self::Scheduler(*at, decided))
             }
             Self::Message(_) | Self::Timer(..) => None,
+            // These say who held a duty of the control plane.
+            Self::Etcd(_, etcd::Record::Role { .. })
+            | Self::Scheduler(_, scheduler::Record::Leading(_) | scheduler::Record::Lost(_))
+            | Self::Controllers(
+                _,
+                controllers::Record::Leading | controllers::Record::LeadershipLost,
+            ) => Some(self.clone()),
             _ => self.is_of_story().then(|| self.clone()),
         }
     }

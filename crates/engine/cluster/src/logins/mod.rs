@@ -14,6 +14,7 @@ pub(crate) mod kind;
 mod minikube;
 pub(crate) mod script;
 mod ssh;
+mod virsh;
 
 use std::sync::Arc;
 
@@ -74,6 +75,10 @@ impl Cluster {
                         self.data_plane(sink).run_traffic_command(&args[1..]),
                         Duration::from_millis(1),
                     ),
+                    "virsh" => {
+                        let result = self.run_virsh(&args[1..], record, sink);
+                        self.apply_tool_effects(result, from, record, sink)
+                    }
                     "docker" if machine_id > 0 => {
                         self.run_tool((&args, &cwd, input), from, record, sink)
                     }

@@ -40,6 +40,9 @@ pub(crate) struct Simulator {
     /// The load balancer in front of the apiservers.
     pub balancer: Shared<LoadBalancer>,
     pub balancer_address: Address,
+    /// The address that the terminal called last, and the load balancer's last choice for it.
+    pub terminal_server: Option<Address>,
+    pub terminal_backend: Option<Address>,
     /// Whether the cluster has just been created, and no apiserver has been found healthy yet.
     pub is_coming_up: bool,
 }
@@ -64,6 +67,8 @@ impl Simulator {
             followed: Vec::new(),
             balancer: Shared::new(balancer),
             balancer_address,
+            terminal_server: None,
+            terminal_backend: None,
             is_coming_up: false,
         }
     }

@@ -19,13 +19,20 @@ impl Simulator {
         hosts: &Hosts,
         sink: &mut AnySink,
     ) {
+        if packet.from.port == port::TERMINAL && packet.to.port == port::APISERVER {
+            self.terminal_server = Some(packet.to);
+        }
         if packet.to == self.balancer_address {
             match self.route(packet.from, topology.balancer()) {
                 Ok((backend, after)) => {
                     packet.to = backend;
+                    if packet.from.port == port::TERMINAL {
+                        self.terminal_backend = Some(backend);
+                    }
                     sent += after;
                 }
                 Err(after) => {
+                    self.terminal_backend.take_if(|_| packet.from.port == port::TERMINAL);
                     let broken = Broken { end: packet.from, peer: packet.to };
                     return self.break_stream(sent + after, broken, packet.cause);
                 }
