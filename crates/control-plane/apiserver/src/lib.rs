@@ -570,6 +570,9 @@ impl Apiserver {
                 self.on_health_result(self.settings.etcd, error.as_deref(), out);
             }
             job => {
+                if response.result.is_ok() {
+                    self.store.answered_at = out.now();
+                }
                 if let Some(job) = self.unpark(job) {
                     self.resume(job, response, out);
                 }

@@ -5,8 +5,8 @@
 //! succeeds, or end with a timeout.
 //!
 //! Departure: a healthy apiserver sends no health checks of its own, and notices an outage by a
-//! request that fails or takes too long. One whose etcd returns with another history exits, where
-//! a real one serves its old cache until it is restarted.
+//! request that fails, or that takes too long while no other gets an answer. One whose etcd returns
+//! with another history exits, where a real one serves its old cache until it is restarted.
 //!
 //! Invariant: during an outage the `Reconnect` timer is pending.
 
@@ -72,6 +72,8 @@ pub(super) struct StoreLink {
     reconnect_at: Time,
     /// The time at which the unanswered health check, or the initial list, was sent.
     pub asked_at: Option<Time>,
+    /// The time at which etcd last answered a request, or a health check, without an error.
+    pub answered_at: Time,
 }
 
 impl Apiserver {
@@ -90,9 +92,11 @@ impl Apiserver {
         self.phase == CachePhase::Watching && self.store.outage.is_none() && !self.is_stuck(now)
     }
 
+    /// A write that was forwarded to a lost leader waits for its timeout, while etcd serves all
+    /// later requests. A real health check would be one of those.
     fn is_stuck(&self, now: Time) -> bool {
         let oldest = self.inflight.values().next().and_then(|job| job.waiting_for_etcd_since());
-        oldest.is_some_and(|since| now.since(since) > HEALTH_TIMEOUT)
+        oldest.is_some_and(|since| now.since(since.max(self.store.answered_at)) > HEALTH_TIMEOUT)
     }
 
     /// Begins an outage if a request has waited for etcd too long.
@@ -222,6 +226,7 @@ impl Apiserver {
         if self.phase == CachePhase::Stale {
             self.watch_etcd(out);
         }
+        self.store.answered_at = out.now();
         self.end_outage(out);
     }
 

@@ -297,12 +297,14 @@ impl View<'_> {
 
     /// Returns the node whose rules get the next request. Users keep `current` while it serves.
     pub(super) fn entry_node(&self, plan: &Plan, current: Option<HostId>) -> Option<HostId> {
-        let current = current.filter(|node| self.has_rules(*node));
+        let serves = |node: &HostId| self.has_rules(*node) && self.is_open_to_users(*node);
+        let current = current.filter(serves);
         match plan.way {
             // Masters come first, and drains and rollouts leave them alone.
             Way::ClusterIp => {
-                let first = || self.topology.hosts().find(|host| self.has_rules(*host));
-                plan.from.or(current).or_else(first)
+                let first = || self.topology.hosts().find(serves);
+                let isolated = || self.topology.hosts().find(|host| self.has_rules(*host));
+                plan.from.or(current).or_else(first).or_else(isolated)
             }
             Way::NodePort(_) => {
                 let has_endpoint = |node: &HostId| {
@@ -310,7 +312,6 @@ impl View<'_> {
                         self.service_endpoints(plan.dialed_service(), plan.dialed_port, *node);
                     all.into_iter().flatten().any(|ip| self.node_of_pod_ip(ip) == Some(*node))
                 };
-                let current = current.filter(|node| self.is_open_to_users(*node));
                 let nodes = || current.into_iter().chain(self.entry_nodes());
                 nodes().find(|node| !plan.is_local || has_endpoint(node)).or_else(|| nodes().next())
             }
