@@ -80,6 +80,8 @@ mod live;
 mod loading;
 mod manual;
 mod map;
+mod masters;
+mod motion;
 mod network;
 mod objects;
 mod operations;

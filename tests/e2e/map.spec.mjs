@@ -98,12 +98,10 @@ test("a worker's programs stop and start across a reload, and the masters unfold
     await playUntil(page, page.locator(".map__part--running").nth(8));
 
     await press(page, "한국어");
-    const masters = page.locator(".map__master");
-    const before = await nodes(page, "node-1").boundingBox();
+    const masters = page.locator(".masters");
     assert.equal(await page.locator(".map__mark .icon").count(), 1, "one crown");
     await page.locator("#map-masters").press("Enter");
-    await see(masters, ".map__part--leader", "리더");
-    assert.deepEqual(await nodes(page, "node-1").boundingBox(), before);
+    await see(masters, ".masters__text", "리더");
     await assertAccessible(page);
     await page.locator("#map-masters").press("Enter");
     await masters.first().waitFor({ state: "detached" });
@@ -112,10 +110,9 @@ test("a worker's programs stop and start across a reload, and the masters unfold
     await pods(page).nth(8).waitFor();
     assert.equal(await pods(page).count(), 1 + 2 + 6, "web, CoreDNS, and kube-proxy on every node");
     await page.locator(".system-toggle").click();
-    await masters.first().waitFor({ state: "detached" });
 
     await run(page, "ssh master-2 poweroff");
-    await playUntil(page, page.locator('.map__host--off[data-node="master-2"]'));
+    await playUntil(page, masters.locator(".masters__text", { hasText: "전원 꺼짐" }));
   }));
 
 test("a node names what fails on it, shows its requests when a pod does not fit, and is a table too", () => {
@@ -166,8 +163,8 @@ const subjects = {
   },
   "stuck-update": { 3: [note(/Image/)] },
   "lost-master": {
-    1: ["#map-etcd-master-3.map__part--leader"],
-    2: [".map__part--leader", ".map__master.map__host--off.map__host--lost"],
+    1: [".masters__crown"],
+    2: [".masters__crown", ".masters__room--off"],
   },
 };
 

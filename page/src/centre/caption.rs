@@ -19,7 +19,8 @@ use orrery_view::caption::{CaptionButton, CaptionKind};
 use orrery_view::clock::SeekTo;
 use orrery_view::close_up::Component;
 use orrery_view::format::columns;
-use orrery_view::story::{Sentence, plain};
+use orrery_view::story::{Sentence, StoryAction, plain};
+use orrery_view::subject::Subject;
 
 #[component]
 pub fn Caption() -> impl IntoView {
@@ -66,6 +67,7 @@ pub fn Caption() -> impl IntoView {
             <For each=buttons key=|kind| *kind children=of_kind/>
             {move || (kind.get() == CaptionKind::Empty).then(last_work)}
             <Rewound/>
+            {crate::player::detour::way_back(cx.to())}
         </div>
     }
 }
@@ -97,6 +99,9 @@ fn button(cx: CentreContext, button: Memo<Option<CaptionButton>>) -> AnyView {
             CaptionButton::Why(_) => texts::WHY[lang].to_owned(),
             CaptionButton::WhyNode(node) => texts::why_node(&node).brief(lang),
             CaptionButton::LookInside(_) => pod_card::ZOOM[lang].to_owned(),
+            CaptionButton::InsideEtcd(_) => narrator::write::INSIDE_ETCD[lang].to_owned(),
+            CaptionButton::SingleMessages(_) => narrator::write::SINGLE_MESSAGES[lang].to_owned(),
+            CaptionButton::OpenRaft => narrator::write::OPEN_RAFT[lang].to_owned(),
             CaptionButton::AllSteps => texts::ALL_STEPS[lang].to_owned(),
             CaptionButton::Skip(_) => texts::SKIP[lang].to_owned(),
             CaptionButton::Interrupt(_) => diagnosis::INTERRUPT[lang].to_owned(),
@@ -107,6 +112,9 @@ fn button(cx: CentreContext, button: Memo<Option<CaptionButton>>) -> AnyView {
         CaptionButton::Skip(_) => ("skip-wait", "right"),
         CaptionButton::Interrupt(_) => ("interrupt-wait", "close"),
         CaptionButton::Why(_) => ("caption-why", "zoom-in"),
+        CaptionButton::InsideEtcd(_) => ("inside-etcd", "disk"),
+        CaptionButton::SingleMessages(_) => ("single-messages", "steps"),
+        CaptionButton::OpenRaft => ("open-raft", "crown"),
         _ => ("caption-more", "zoom-in"),
     };
     let zooms = matches!(first, CaptionButton::WhyNode(_) | CaptionButton::LookInside(_));
@@ -128,6 +136,16 @@ fn press(cx: CentreContext, button: CaptionButton) {
         CaptionButton::Why(object) => story::explain(cx.to(), &object),
         CaptionButton::WhyNode(_) => zoom_component(cx.to(), Component::Scheduler),
         CaptionButton::LookInside(component) => zoom_component(cx.to(), component),
+        CaptionButton::InsideEtcd(revision) => {
+            story::follow_write(cx.to(), Subject::Write(revision))
+        }
+        CaptionButton::SingleMessages(revision) => {
+            story::follow_write(cx.to(), Subject::WriteMessages(revision))
+        }
+        CaptionButton::OpenRaft => {
+            cx.send(Intent::Story(StoryAction::HandToRaft));
+            cx.show_view(Centre::Raft);
+        }
         CaptionButton::AllSteps => story::show_all_steps(cx.to()),
         CaptionButton::Skip(wait) => cx.send(Intent::SkipAhead(wait)),
         CaptionButton::Interrupt(shell) => cx.send(Intent::Shell(shell, ShellInput::Interrupt)),

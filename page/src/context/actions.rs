@@ -109,6 +109,9 @@ impl Context {
 
     /// Sends an intent to the engine and applies the resulting changes.
     pub fn send(self, intent: Intent) {
+        if self.mode.is_embed() && matches!(intent, Intent::Fault(_) | Intent::Raft(_)) {
+            crate::player::detour::begin(self.to());
+        }
         let is_persisted = intent.needs_save();
         let is_reported = intent.is_command();
         if let Intent::Select(subject) = &intent {
@@ -170,7 +173,7 @@ impl Context {
     /// Selects `subject`, and opens Details unless the picture itself tells of it.
     pub fn select(self, subject: Subject) {
         let has_details = match subject {
-            Subject::Command(_) | Subject::Incident(_) => return story::open(self.to(), subject),
+            _ if subject.is_story() => return story::open(self.to(), subject),
             Subject::Script => false,
             Subject::Place(_) | Subject::Message(_) => self.centre.get_untracked() != Centre::Raft,
             _ => true,
@@ -282,7 +285,10 @@ impl Context {
                     }
                     toasts::notify(self, notice);
                 }
-                Some(Change::Opened(opened)) => self.page.workspace.opened.set(Some(opened)),
+                Some(Change::Opened(opened)) => {
+                    self.page.detour.end();
+                    self.page.workspace.opened.set(Some(opened));
+                }
                 _ => {}
             }
         }

@@ -17,7 +17,7 @@ use crate::inspector::Inspector;
 use crate::layout::{self, DetailsSheet, TerminalRow};
 use crate::live::LiveRegion;
 use crate::panel::application;
-use crate::player::Player;
+use crate::player::{Player, detour};
 use crate::text::t;
 use crate::timebar::TimeBar;
 use crate::toasts::Toasts;
@@ -54,7 +54,7 @@ pub fn frame(workspace: Workspace, listed: Vec<Pane>, header: Option<AnyView>) -
             view! { <div class="embed__console" data-theme="dark"><Console/></div> }.into_any()
         }),
         view! { <div class="page__toasts"><Toasts/></div> }.into_any(),
-        part(memo(move || lists_time || has_trace.get()), || {
+        part(memo(move || lists_time || has_trace.get() || detour::is_under_way(cx.to())), || {
             view! { <div class="page__time"><TimeBar/></div> }.into_any()
         }),
         tools(workspace),
@@ -112,7 +112,9 @@ fn texts(cx: EmbedContext, panes: Panes) -> AnyView {
     });
     let is_pinned = memo(move || places.with(|it| it.pins_details()));
     let shows_details = layout::follow_selection(cx.to());
-    let problems = application::problem_line(is_pinned);
+    // A figure's picture needs the room, and its sentence has the gravest problem.
+    let is_hidden = memo(move || is_pinned.get() || detour::is_under_way(cx.to()));
+    let problems = application::problem_line(is_hidden);
     vec![
         part(has_editor, || view! { <div class="page__editor"><Editor/></div> }.into_any()),
         part(is_pinned, || view! { <div class="embed__details"><Inspector/></div> }.into_any()),

@@ -7,6 +7,7 @@ use crate::close_up::end_zoom;
 use crate::derived::memo;
 use crate::dom;
 use crate::page::{Centre, LayoutPanel};
+use crate::player::detour;
 use crate::text::t;
 use orrery_i18n::chrome;
 use orrery_ui_model::embed::{Arrangement, COLUMNS_WIDTH_MIN, title};
@@ -32,8 +33,9 @@ impl Panes {
             let store = cx.store;
             let has_users = store.traffic.is_on.get() || cx.centre.get() == Centre::App;
             let is_edited = cx.layout.wants_editor.get() || store.editing.with(Option::is_some);
+            let is_figure = store.mode.has_lesson() || detour::is_under_way(cx.to());
             let needs = [
-                (Pane::App, has_users && listed.contains(&Pane::Map) && !store.mode.has_lesson()),
+                (Pane::App, has_users && listed.contains(&Pane::Map) && !is_figure),
                 (Pane::Yaml, is_edited),
                 (Pane::Terminal, has_terminal.get()),
                 (Pane::Activity, wanted(cx) == Pane::Activity),

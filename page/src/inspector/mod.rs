@@ -40,6 +40,7 @@ feature_context! {
     InspectorContext {
         inspector: InspectorState,
         engine: crate::engine::Engine,
+        map: crate::map::MapState,
     }
 }
 
@@ -81,6 +82,8 @@ enum Content {
     Failure,
     /// Only the steps of the open story, or of what has just happened.
     Steps,
+    /// The masters' duties above those steps, while the masters are drawn as machines.
+    Duties,
     Subject,
     Application,
     Nothing,
@@ -104,9 +107,17 @@ pub fn Inspector() -> impl IntoView {
         }
         selected != before_story.get_value()
     });
+    let has_duties = memo(move || {
+        cx.map.shows_machines.get() && cx.store.machines.get().is_some_and(|it| it.entry.is_none())
+    });
     let content = memo(move || match subject.with(Option::is_some) {
         _ if cx.engine.has_left_recording.get() => Content::Loading,
         _ if has_selected_request(cx.to()) => Content::Failure,
+        _ if has_duties.get()
+            && (inspected(cx).is_none() || cx.mode.has_story() && !is_selected_later.get()) =>
+        {
+            Content::Duties
+        }
         _ if story::subject(cx.store).is_some() && !is_selected_later.get() => Content::Steps,
         true => Content::Subject,
         false if application.exists.get() => Content::Application,
@@ -116,9 +127,10 @@ pub fn Inspector() -> impl IntoView {
     // It has to follow the selection before a story opens, too.
     Effect::new(move || is_selected_later.track());
     move || match content.get() {
-        Content::Steps => view! {
-            <div class="inspector" id=application::ID tabindex="-1">
+        content @ (Content::Steps | Content::Duties) => view! {
+            <div class="inspector inspector--steps" id=application::ID tabindex="-1">
                 <div class="application__close">{close_button(cx)}</div>
+                {(content == Content::Duties).then(|| crate::masters::duties::lanes(cx.to()))}
                 {story::list::list(cx.to())}
             </div>
         }

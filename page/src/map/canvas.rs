@@ -20,17 +20,44 @@ pub(super) fn canvas(cx: MapContext, is_still: bool) -> AnyView {
     let viewport: NodeRef<html::Div> = NodeRef::new();
     let size = RwSignal::new(dom::window_size());
     dom::on_resize(viewport, move |width, height| set_if_changed(size, (width, height)));
-    let scene = Scene::new(store, size, is_still);
+    let scene = Scene::new(cx, size, is_still);
     if !is_still {
         keyboard::keep_tab_stop(cx, scene);
+        Effect::new(move || cx.map.shows_machines.set(scene.shows_machines.get()));
+        on_cleanup(move || cx.map.shows_machines.set(false));
     }
+    let title = move || {
+        cluster::map_title(store.masters.len(), store.workers.len(), store.pods.len())
+            .text(cx.lang.get())
+    };
+    let fold = Callback::new(move |()| super::masters::toggle(cx, scene));
+    let picture = move || match scene.shows_machines.get() {
+        true => untrack(|| crate::masters::picture(cx.to(), size, fold)),
+        false => untrack(|| map(cx, scene, size, is_still)),
+    };
+    view! {
+        <div
+            class="map-view__port"
+            node_ref=viewport
+            role="graphics-document"
+            aria-roledescription=t(&cluster::CLUSTER_MAP)
+            aria-label=title
+            on:keydown=move |event| keyboard::handle(cx, &event)
+        >
+            {picture}
+        </div>
+    }
+    .into_any()
+}
+
+fn map(cx: MapContext, scene: Scene, size: RwSignal<(f64, f64)>, is_still: bool) -> AnyView {
+    let store = cx.store;
     let class = move || {
         let nodes = scene.nodes.with(Vec::len);
         let columns = scene.columns.get();
         let form = scene.form.get();
         let modifiers = [
             (form.slug(), true),
-            ("unfolded", scene.is_unfolded.get() && form != Form::Objects),
             ("cards", matches!(scene.detail.get(), Detail::Cards { .. })),
             ("meters", scene.has_meters.get()),
             ("few-pods", scene.seats.get() <= NAMED_MAX),
@@ -45,10 +72,6 @@ pub(super) fn canvas(cx: MapContext, is_still: bool) -> AnyView {
         let columns = scene.columns.get();
         format!("--columns:{columns};--rows:{}", nodes.div_ceil(columns))
     };
-    let title = move || {
-        cluster::map_title(store.masters.len(), store.workers.len(), store.pods.len())
-            .text(cx.lang.get())
-    };
     let invitation = move || {
         let is_shown = !is_still
             && scene.is_empty.get()
@@ -60,28 +83,19 @@ pub(super) fn canvas(cx: MapContext, is_still: bool) -> AnyView {
     let hidden =
         move || (hidden.get() > 0).then(|| texts::hidden_pods(hidden.get()).text(cx.lang.get()));
     view! {
-        <div
-            class="map-view__port"
-            node_ref=viewport
-            role="graphics-document"
-            aria-roledescription=t(&cluster::CLUSTER_MAP)
-            aria-label=title
-            on:keydown=move |event| keyboard::handle(cx, &event)
-        >
-            <div class=class style=style>
-                {plane::plane(cx, scene)}
-                <div class="map__workers">
-                    <For
-                        each=move || scene.nodes.get()
-                        key=|name| name.clone()
-                        children=move |name| node::node(cx, scene, name)
-                    />
-                    <p class="map__invitation">{invitation}</p>
-                </div>
-                {(!is_still).then(|| legend::legend(cx, scene))}
-                {(!is_still).then(|| motion::motion(cx, scene, size))}
-                <p class="map__hidden">{hidden}</p>
+        <div class=class style=style>
+            {plane::plane(cx, scene)}
+            <div class="map__workers">
+                <For
+                    each=move || scene.nodes.get()
+                    key=|name| name.clone()
+                    children=move |name| node::node(cx, scene, name)
+                />
+                <p class="map__invitation">{invitation}</p>
             </div>
+            {(!is_still).then(|| legend::legend(cx, scene))}
+            {(!is_still).then(|| motion::motion(cx, scene, size))}
+            <p class="map__hidden">{hidden}</p>
         </div>
     }
     .into_any()

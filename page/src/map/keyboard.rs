@@ -13,7 +13,8 @@ use orrery_ui_model::keys::Area;
 use orrery_view::geometry::roving::{Direction, MapKey};
 
 /// What the arrow keys visit. The objects in etcd have a tab stop and keys of their own.
-const ITEMS: &str = ".map :is(.map__part, .map__chassis, .pod__face), .app .pod__face";
+const ITEMS: &str =
+    ".map :is(.map__part, .map__chassis, .pod__face), .masters__part, .app .pod__face";
 
 pub fn handle(cx: MapContext, event: &KeyboardEvent) {
     let focused = document().active_element().filter(|it| it.matches(ITEMS) == Ok(true));
@@ -59,7 +60,11 @@ pub(super) fn keep_tab_stop(cx: MapContext, scene: Scene) {
         cx.store.focus.track();
         cx.store.wants_system_pods.track();
         scene.is_unfolded.track();
-        let first = scene.nodes.with(|all| all.first().cloned().map(MapKey::Host));
+        let first = match scene.shows_machines.get() {
+            true => cx.store.masters.keys().first().cloned(),
+            false => scene.nodes.with(|all| all.first().cloned()),
+        };
+        let first = first.map(MapKey::Host);
         if cx.map.focus.get_untracked() == first {
             return;
         }

@@ -2,8 +2,8 @@
 
 use leptos::prelude::*;
 
-use super::motion;
 use super::scene::Scene;
+use crate::motion;
 use orrery_i18n::narrator;
 use orrery_view::beat::BeatKind;
 

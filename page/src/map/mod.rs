@@ -1,7 +1,8 @@
 //! The Cluster view: the map, its equivalent table, or the map of a large cluster.
 //!
-//! `canvas` holds the `plane` or its `masters` above a `node` for each worker, whose pods stand on
-//! its `floor`. `scene` has what they share, and `motion` plays a story's beats over them.
+//! `canvas` holds the `plane` above a `node` for each worker, whose pods stand on its `floor`.
+//! `scene` has what they share, and `motion` measures them for a story's beats. The button of
+//! `masters` puts the machines' picture in their place.
 
 mod canvas;
 mod floor;
@@ -45,6 +46,8 @@ feature_context! {
 pub struct MapState {
     /// The focused item.
     pub focus: RwSignal<Option<MapKey>>,
+    /// Whether the masters are drawn as machines.
+    pub shows_machines: RwSignal<bool>,
 }
 
 #[component]

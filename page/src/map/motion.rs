@@ -1,6 +1,4 @@
-//! The player of beats on the map: measures the map, and draws trails, travellers and their words.
-//!
-//! The engine says which beat runs. The stylesheet moves its traveller, so no frame costs any code.
+//! Measures the map, so that the player can draw a story's beats on it.
 
 use leptos::html;
 use leptos::prelude::*;
@@ -9,25 +7,17 @@ use web_sys::Element;
 
 use super::MapContext;
 use super::scene::Scene;
-use crate::derived::memo;
 use crate::dom;
 use crate::store::set_if_changed;
-use orrery_view::beat::{Beat, BeatKind, Motion};
-use orrery_view::geometry::{Point, Rect};
+use orrery_view::beat::{Beat, Motion};
+use orrery_view::geometry::Rect;
 use orrery_view::map::route::{Hub, Program};
-use orrery_view::map::trails::{Drawing, Label, Measures, Trail, draw};
+use orrery_view::map::trails::{Drawing, Measures, draw};
 use orrery_view::subject::{Location, ObjectId, Part};
 
 /// What no label may cover, as far as the stylesheet shows it.
 const OBSTACLES: &str = ".map__disc, .map__name, .map__role, .map__title > *, .map__masters, \
     .map__note, .map__pod-name, .map__chassis, .map__etcd, .pod-card";
-/// The distance between the dots of a watch event's trail.
-const DOT_GAP: f64 = 6.0;
-/// The shapes of the travellers, each drawn about its center.
-const SHEET: &str = r#"<path d="M-6-10h8l6 6v12q0 2-2 2h-12q-2 0-2-2v-16q0-2 2-2"/><path class="motion__ink" d="M-4 0h8M-4 4.500h8"/>"#;
-const DIAMOND: &str = r#"<path d="M0-10L10 0 0 10-10 0z"/><circle class="motion__ink" r="1.500"/>"#;
-const DOT: &str = r#"<circle r="7"/>"#;
-const CROSS: &str = r#"<circle r="9"/><path class="motion__ink" d="M-3.500-3.500l7 7m0-7l-7 7"/>"#;
 
 pub(super) fn motion(cx: MapContext, scene: Scene, size: RwSignal<(f64, f64)>) -> AnyView {
     let store = cx.store;
@@ -40,7 +30,6 @@ pub(super) fn motion(cx: MapContext, scene: Scene, size: RwSignal<(f64, f64)>) -
         }
         // These move the parts of the map.
         size.track();
-        scene.is_unfolded.track();
         store.stored.contents.track();
         store.step.track();
         let nodes = scene.nodes.get();
@@ -55,103 +44,7 @@ pub(super) fn motion(cx: MapContext, scene: Scene, size: RwSignal<(f64, f64)>) -
             );
         });
     });
-    let keys =
-        memo(move || drawing.with(|it| it.trails.iter().map(|it| it.key).collect::<Vec<_>>()));
-    let trail_of = move |key| {
-        memo(move || drawing.with(|it| it.trails.iter().find(|it| it.key == key).cloned()))
-    };
-    let labels = memo(move || drawing.with(|it| it.labels.clone()));
-    let ring = memo(move || drawing.with(|it| it.ring));
-    let ring = move || {
-        let (disc, millis) = ring.get()?;
-        let style = format!("{};--time:{millis}ms", disc.style());
-        let circle = r#"<circle cx="50" cy="50" r="50" pathLength="100"/>"#;
-        Some(
-            view! { <svg class="motion__ring" style=style viewBox="0 0 100 100" inner_html=circle></svg> },
-        )
-    };
-    view! {
-        <div class="motion" aria-hidden="true" node_ref=layer>
-            <svg class="motion__lanes"><path d=move || drawing.with(|it| it.lanes.clone())></path></svg>
-            <For each=move || keys.get() key=|key| *key children=move |key| trail(trail_of(key))/>
-            {ring}
-            {move || labels.get().into_iter().map(label).collect_view()}
-        </div>
-    }
-    .into_any()
-}
-
-fn trail(trail: Memo<Option<Trail>>) -> AnyView {
-    let Some(Trail { kind, millis, count, .. }) = trail.get_untracked() else {
-        return ().into_any();
-    };
-    let text = move |read: fn(Trail) -> String| move || trail.get().map(read);
-    let class =
-        dom::classes("motion__trail", &[(kind.slug(), true), ("running", millis.is_some())]);
-    let style = text(|it| {
-        let dots = "0 6 ".repeat((it.length / DOT_GAP) as usize);
-        format!(
-            "--time:{}ms;--length:{:.0}px;--lead:{:.0}px;--way:path('{}');--dots:{dots}0 9999",
-            it.millis.unwrap_or(0),
-            it.length,
-            it.lead,
-            it.way
-        )
-    });
-    let mark = move |at: Option<Point>, class: &'static str, shape: &'static str| {
-        let style = at.map(|at| format!("left:{:.1}px;top:{:.1}px", at.x, at.y))?;
-        Some(view! { <span class=class style=style>{figure(shape)}</span> })
-    };
-    let traveller = millis.filter(|_| kind != BeatKind::Call).map(|_| {
-        let count = (count > 1).then(|| view! { <b>{format!("×{count}")}</b> });
-        view! { <span class="motion__traveller">{figure(shape(kind))}{count}</span> }
-    });
-    view! {
-        <div class=class style=style>
-            <svg>
-                <path class="motion__glow" d=text(|it| it.line)></path>
-                <path class="motion__line" d=text(|it| it.line)></path>
-                <path class="motion__head" d=text(|it| it.arrowheads)></path>
-            </svg>
-            {move || mark(trail.get()?.source, "motion__source", DIAMOND)}
-            {move || mark(trail.get()?.stop, "motion__stop", CROSS)}
-            {traveller}
-        </div>
-    }
-    .into_any()
-}
-
-const fn shape(kind: BeatKind) -> &'static str {
-    match kind {
-        BeatKind::Write | BeatKind::Refused => SHEET,
-        BeatKind::Watch | BeatKind::Missed => DIAMOND,
-        _ => DOT,
-    }
-}
-
-fn figure(shape: &'static str) -> AnyView {
-    view! { <svg class="motion__figure" viewBox="-11 -11 22 22" inner_html=shape></svg> }.into_any()
-}
-
-/// Renders a traveller's shape for a legend.
-pub(super) fn key(kind: BeatKind) -> AnyView {
-    view! { <span class=format!("motion__key motion__label--{}", kind.slug())>{figure(shape(kind))}</span> }.into_any()
-}
-
-fn label(Label { kind, text, number, is_key, center }: Label) -> AnyView {
-    let is_pill = number.is_some() || matches!(kind, BeatKind::Conclusion | BeatKind::Wait);
-    let class =
-        dom::classes("motion__label", &[(kind.slug(), true), ("pill", is_pill), ("key", is_key)]);
-    let has_figure =
-        !is_pill && matches!(kind, BeatKind::Write | BeatKind::Watch | BeatKind::Missed);
-    view! {
-        <span class=class style=format!("left:{:.1}px;top:{:.1}px", center.x, center.y)>
-            {has_figure.then(|| figure(shape(kind)))}
-            {number.map(|it| view! { <i>{it}</i> })}
-            {(!text.is_empty()).then(|| view! { <span>{text}</span> })}
-        </span>
-    }
-    .into_any()
+    crate::motion::layer(drawing.into(), layer)
 }
 
 /// Finds the boxes of a map's parts.

@@ -77,7 +77,6 @@ fn programs(cx: MapContext, scene: Scene) -> AnyView {
         };
         scene.nodes.with(|all| all.iter().any(is_on_wire))
     });
-    let is_unfolded = memo(move || scene.is_unfolded.get());
     view! {
         <p class="map__title">
             <b>{t(&cluster::CONTROL_PLANE)}</b>" "
@@ -88,7 +87,7 @@ fn programs(cx: MapContext, scene: Scene) -> AnyView {
         {pill}
         {line("workers", is_called)}
         {disc(cx, MapKey::Part(SmolStr::default(), Part::Host), "kubectl", label, is_sending)}
-        {move || if is_unfolded.get() { masters::rack(cx, scene) } else { folded(cx, scene) }}
+        {folded(cx, scene)}
         {masters::marks(cx, scene)}
     }
     .into_any()

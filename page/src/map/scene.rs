@@ -26,10 +26,12 @@ pub(super) struct Scene {
     pub form: Memo<Form>,
     /// The masters, without the counters that change with every write.
     pub masters: ReadSignal<Vec<MasterView>>,
-    /// The nodes below the control plane: the workers, or the masters if there are none.
+    /// The nodes below the control plane: the workers, and the masters that are drawn as nodes.
     pub nodes: Memo<Vec<SmolStr>>,
     pub columns: Memo<usize>,
     pub is_unfolded: RwSignal<bool>,
+    /// Whether the masters' picture takes the map's place.
+    pub shows_machines: Memo<bool>,
     /// Whether a story is open in which something travels.
     pub has_story: Memo<bool>,
     /// The number of seats on every node.
@@ -43,8 +45,24 @@ pub(super) struct Scene {
 }
 
 impl Scene {
-    pub(super) fn new(store: ViewStore, size: RwSignal<(f64, f64)>, is_still: bool) -> Self {
-        let nodes = memo(move || nodes(store));
+    pub(super) fn new(cx: super::MapContext, size: RwSignal<(f64, f64)>, is_still: bool) -> Self {
+        let store = cx.store;
+        let masters = distinct(move || steady_masters(store));
+        // A figure keeps its picture, also when its reader has repaired every master.
+        let is_kept = move || {
+            crate::player::detour::is_under_way(cx.to()) && cx.map.shows_machines.get_untracked()
+        };
+        let is_needed = distinct(move || {
+            !is_still && (is_kept() || masters.with(|it| needs_masters(store, it)))
+        });
+        let is_unfolded = RwSignal::new(is_needed.get_untracked());
+        Effect::new(move || is_unfolded.set(is_needed.get()));
+        let shows_machines = memo(move || {
+            let is_wanted =
+                is_unfolded.get() && store.focus.with(|it| it.shows(Part::ControlPlane));
+            store.machines.with(|it| it.as_ref().is_some_and(|it| is_wanted || it.entry.is_some()))
+        });
+        let nodes = memo(move || nodes(store, is_still, is_unfolded.get()));
         let columns = memo(move || columns(nodes.with(Vec::len), size.get().0));
         let has_cards = memo(move || store.focus.with(Focus::asks_for_cards));
         let form = memo(move || {
@@ -57,15 +75,9 @@ impl Scene {
                 Form::Objects
             }
         });
-        let masters = distinct(move || steady_masters(store));
         let has_story = memo(move || {
             store.story.with(|it| it.iter().flat_map(|it| &it.steps).any(|it| !it.beats.is_empty()))
         });
-        let is_needed = distinct(move || {
-            !is_still && !has_story.get() && masters.with(|it| needs_masters(store, it))
-        });
-        let is_unfolded = RwSignal::new(is_needed.get_untracked());
-        Effect::new(move || is_unfolded.set(is_needed.get()));
 
         let workloads = memo(move || workloads(store));
         let wanted = memo(move || wanted(store, workloads.get(), &nodes.get()));
@@ -89,23 +101,29 @@ impl Scene {
             nodes,
             columns,
             is_unfolded,
+            shows_machines,
             has_story,
             seats: distinct(move || seats.get()),
             detail,
             is_empty: distinct(move || wanted.with(Vec::is_empty)),
             has_meters: distinct(move || has_meters(store)),
-            messages: distinct(move || messages(store, is_unfolded.get())),
+            messages: distinct(move || messages(store)),
         }
     }
 }
 
-fn nodes(store: ViewStore) -> Vec<SmolStr> {
-    let mut names = store.workers.keys();
-    if names.is_empty() {
-        return store.masters.keys();
+fn nodes(store: ViewStore, is_still: bool, is_unfolded: bool) -> Vec<SmolStr> {
+    let mut workers = store.workers.keys();
+    let mut masters = store.masters.keys();
+    if workers.is_empty() {
+        return masters;
     }
-    store.focus.with(|focus| names.retain(|name| focus.shows_node(name)));
-    names
+    store.focus.with(|focus| workers.retain(|name| focus.shows_node(name)));
+    let is_drawn = !is_still && store.focus.with(|it| it.shows(Part::ControlPlane));
+    let is_alone = masters.len() == 1;
+    masters
+        .retain(|name| is_drawn && (is_alone && is_unfolded || !pods_on(store, name).is_empty()));
+    [masters, workers].concat()
 }
 
 fn steady_masters(store: ViewStore) -> Vec<MasterView> {
@@ -120,19 +138,20 @@ fn steady_masters(store: ViewStore) -> Vec<MasterView> {
     all
 }
 
-/// Returns whether one of several masters is unwell, or a master runs pods or is what a lesson's
-/// step is about.
+/// Returns whether one of several masters is unwell, or a story or a lesson's step is about one.
 fn needs_masters(store: ViewStore, all: &[MasterView]) -> bool {
+    let steps = store.story.get().filter(|it| it.subject.is_story());
+    if let Some(story) = steps.filter(|it| it.steps.iter().any(|it| !it.beats.is_empty())) {
+        return story.steps.iter().any(|it| it.story().is_some_and(|it| it.is_of_masters));
+    }
     // A stopped component whose replicas are all stopped is shown in its place.
     let is_unwell =
         |it: &MasterView| all.len() > 1 && store.cuts.with(|cuts| masters::differs(it, all, cuts));
-    let has_pods =
-        |it: &MasterView| store.workers.len() > 0 && !pods_on(store, &it.name).is_empty();
+    let has_odd_member = store.machines.get().is_some_and(|it| it.plane.has_odd_member());
     let is_subject =
         |it: &MasterView| store.step.with(|step| step.changed.contains(&Subject::node(&it.name)));
     store.focus.with(|it| it.highlights(Part::ControlPlane))
-        || all.iter().any(is_unwell) && !store.clock.with(|clock| clock.booting)
-        || all.iter().any(has_pods)
+        || (has_odd_member || all.iter().any(is_unwell)) && !store.clock.with(|clock| clock.booting)
         || store.mode.has_lesson() && !store.playing.get() && all.iter().any(is_subject)
 }
 
@@ -186,9 +205,9 @@ fn has_meters(store: ViewStore) -> bool {
     store.focus.with(|it| it.asks_for(Part::Meters) || it.shows(Part::Meters) && matters)
 }
 
-fn messages(store: ViewStore, is_unfolded: bool) -> Vec<(Wire, Flight)> {
+fn messages(store: ViewStore) -> Vec<(Wire, Flight)> {
     let flights = store.flights.get().into_iter();
-    flights.filter_map(|it| Some((Wire::between(&it.from, &it.to, is_unfolded)?, it))).collect()
+    flights.filter_map(|it| Some((Wire::between(&it.from, &it.to)?, it))).collect()
 }
 
 /// Returns the pods on a node, except a master's static pods, which are drawn as its components.

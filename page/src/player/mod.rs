@@ -1,6 +1,7 @@
 //! The lesson player: narrated lessons and those with predictions and tasks, in the left column.
 
 mod control;
+pub mod detour;
 mod footer;
 mod head;
 mod panels;
@@ -60,7 +61,8 @@ const BODY: &str = ".player__body";
 type StepKey = (Bilingual, usize);
 
 pub fn act(cx: PlayerContext, action: PlayerAction) {
-    if let (PlayerAction::Leave, Some(workspace)) = (&action, cx.workspace.get_untracked()) {
+    let leaves = matches!(action, PlayerAction::Leave | PlayerAction::Detour);
+    if let Some(workspace) = cx.workspace.get_untracked().filter(|_| leaves) {
         workspace.store();
         // The lesson's cluster is the user's own from here on.
         workspace.before_lesson.set_value(None);

@@ -25,7 +25,7 @@ use orrery_view::player::{Phase, PlayerStep};
 pub fn begin(cx: PlayerContext, step: &PlayerStep) {
     let centre = Centre::ALL.into_iter().find(|it| it.slug() == Some(step.view()));
     let centre = centre.unwrap_or_default();
-    cx.centre.set(crate::traffic::view_for(cx.to(), centre));
+    cx.centre.set(crate::traffic::view_for(cx.to(), centre, &step.focus));
     // The large map needs its room more than a step that only plays needs its output.
     let has_room = !cx.store.is_large.get_untracked()
         || step.phase == Phase::Working

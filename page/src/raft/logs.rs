@@ -9,7 +9,7 @@ use crate::derived::{distinct, memo};
 use crate::dom;
 use crate::text::t;
 use orrery_i18n::{Texts, cluster, raft, raft_labels as labels};
-use orrery_view::raft::{LogCell, LogEdges, RaftMember, RaftView};
+use orrery_view::raft::{LogCell, LogColumn, LogEdges, RaftMember, RaftView};
 
 /// The number of colors that terms cycle through.
 pub const TERM_COLOURS: u64 = 4;
@@ -33,7 +33,14 @@ pub fn Logs() -> impl IntoView {
     let shows_startup = RwSignal::new(false);
     let startup = distinct(move || raft.with(|raft| raft.startup));
     let folded = move || if shows_startup.get() { 0 } else { startup.get() };
+    let named = distinct(move || {
+        raft.with(|raft| raft.columns.iter().map(|it| it.first).collect::<Vec<_>>())
+    });
+    let has_names = memo(move || !named.with(Vec::is_empty));
     let columns = memo(move || {
+        if has_names.get() {
+            return named.get();
+        }
         let first = window.get().0.max(folded() + 1);
         (first..=window.get().1.max(first + COLUMNS_MIN - 1)).collect::<Vec<_>>()
     });
@@ -43,14 +50,16 @@ pub fn Logs() -> impl IntoView {
     view! {
         <div
             class="raft__logs"
-            class:raft__logs--long=move || { columns.with(Vec::len) as u64 > COLUMNS_MIN }
+            class:raft__logs--long=move || {
+                !has_names.get() && columns.with(Vec::len) as u64 > COLUMNS_MIN
+            }
         >
             <p class="raft__title">
                 {t(&labels::MEMBERS_LOGS)}
                 <button
                     type="button"
                     class="logs__startup"
-                    hidden=move || { startup.get() < window.get().0.max(1) }
+                    hidden=move || { has_names.get() || startup.get() < window.get().0.max(1) }
                     aria-expanded=move || shows_startup.get().to_string()
                     on:click=move |_| shows_startup.update(|on| *on = !*on)
                 >
@@ -58,7 +67,10 @@ pub fn Logs() -> impl IntoView {
                 </button>
             </p>
             <Table columns=columns/>
-            <ul class="logs__legend">{LEGEND.map(sample).collect_view()}</ul>
+            <ul class="logs__legend">
+                {LEGEND.map(sample).collect_view()}
+                {move || has_names.get().then(|| sample(("routine", labels::ROUTINE)))}
+            </ul>
         </div>
     }
 }
@@ -70,6 +82,19 @@ fn Table(
 ) -> impl IntoView {
     let raft = context::<RaftContext>().store.raft;
     let members = distinct(move || raft.with(|raft| raft.members.len()));
+    let header = move |index: u64| {
+        let column = memo(move || {
+            raft.with(|raft| Some(raft.columns.iter().find(|it| it.first == index)?.is_routine))
+        });
+        let class = move || {
+            let is_minor = column.get().is_none() && index > 999 && index % 2 == 1;
+            dom::classes(
+                "logs__index",
+                &[("minor", is_minor), ("routine", column.get() == Some(true))],
+            )
+        };
+        view! { <th scope="col" class=class>{index}</th> }
+    };
     view! {
         <div
             class="logs__port"
@@ -85,15 +110,7 @@ fn Table(
                         <For
                             each=move || columns.get()
                             key=|index| *index
-                            children=|index| view! {
-                                <th
-                                    scope="col"
-                                    class="logs__index"
-                                    class:logs__index--minor={index > 999 && index % 2 == 1}
-                                >
-                                    {index}
-                                </th>
-                            }
+                            children=header
                         />
                         <th
                             scope="col"
@@ -130,10 +147,15 @@ fn Row(
     let snapshot =
         distinct(move || member(raft, at, |member, _| (member.cells.clone(), member.log)));
     let lost = distinct(move || raft.with(|raft| raft.lost_entries()));
+    let named = distinct(move || raft.with(|raft| raft.columns.clone()));
     let row = memo(move || {
         let (cells, log) = snapshot.get().unwrap_or_default();
         let lost = lost.get();
-        cells.iter().map(|cell| (cell.clone(), entry_class(cell, log, &lost))).collect::<Vec<_>>()
+        let named = named.get();
+        let class = |cell: &LogCell| {
+            entry_class(cell, named.iter().find(|it| it.first == cell.index), log, &lost)
+        };
+        cells.iter().map(|cell| (cell.clone(), class(cell))).collect::<Vec<_>>()
     });
     let progress = distinct(move || {
         member(raft, at, |member, _| member.known.map(|progress| (progress.matched, progress.next)))
@@ -174,12 +196,21 @@ fn member<T>(
 /// A log entry and its CSS class.
 type Entry = (LogCell, String);
 
-fn entry_class(cell: &LogCell, log: LogEdges, lost: &[(u64, u64)]) -> String {
-    let edge = if log.committed == cell.index { " entry--edge" } else { "" };
-    let status = log.entry_state(cell.index).slug();
+/// Returns the class of a cell. A run of routine entries is in the state of its last.
+fn entry_class(
+    cell: &LogCell,
+    column: Option<&LogColumn>,
+    log: LogEdges,
+    lost: &[(u64, u64)],
+) -> String {
+    let last = column.map_or(cell.index, |it| it.last.min(log.last));
+    let edge = if (cell.index..=last).contains(&log.committed) { " entry--edge" } else { "" };
+    let status = log.entry_state(last).slug();
+    let form =
+        column.map_or("", |it| if it.is_routine { " entry--routine" } else { " entry--named" });
     let struck = if lost.contains(&(cell.term, cell.index)) { " entry--lost" } else { "" };
     let colour = cell.term % TERM_COLOURS;
-    format!("entry entry--{status} entry--term-{colour}{edge}{struck}")
+    format!("entry entry--{status} entry--term-{colour}{form}{edge}{struck}")
 }
 
 /// One log entry of one member.

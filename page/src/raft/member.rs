@@ -174,7 +174,7 @@ fn tag(cx: RaftContext, at: usize) -> Option<String> {
     })
 }
 
-/// The election timer, drawn around a member. The member campaigns when the outline is complete.
+/// The election timer, drawn around a member. The member campaigns when nothing is left of it.
 #[component]
 fn Timer(
     cx: RaftContext,
@@ -183,13 +183,14 @@ fn Timer(
 ) -> impl IntoView {
     let timers = cx.store.timers;
     let percent = distinct(move || timers.with(|timers| timers.get(at).copied().flatten()));
-    let dash = move || format!("{} 100", percent.get().unwrap_or(0));
+    let dash = move || format!("{} 100", 100 - percent.get().unwrap_or(0));
+    let is_full = distinct(move || percent.get().is_none_or(|percent| percent == 0));
     let late = move || percent.get().is_some_and(|percent| percent >= 70);
     view! {
-        <svg class="member__timer" class:member__timer--late=late aria-hidden="true">
+        <svg class="member__timer" class:member__timer--late=late class:member__timer--full=is_full aria-hidden="true">
             <rect class="member__track" width="100%" height="100%" rx="50%"/>
             <rect
-                class="member__passed"
+                class="member__left"
                 width="100%"
                 height="100%"
                 rx="50%"

@@ -1,18 +1,24 @@
 //! The messages on the Raft ring.
 //!
-//! Between two steps, a message rests halfway. It travels there in the step that sends it, and on
-//! to its receiver in the step that delivers it. In real time it flies the whole way.
+//! Between two steps, a message rests halfway. The player of beats moves it there in the step that
+//! sends it, and on to its receiver in the step that delivers it. In real time it flies the whole
+//! way.
 
 use leptos::prelude::*;
 
 use super::RaftContext;
 use crate::context::context;
 use crate::derived::{distinct, memo};
+use crate::dom;
 use crate::icons::Icon;
-use orrery_i18n::raft;
+use orrery_i18n::{Lang, raft};
 use orrery_view::flight::{FlightKind, SEEN};
+use orrery_view::format::columns;
 use orrery_view::geometry::Point;
-use orrery_view::raft::{CLIENT, Pose, RaftMessage, RingLayout};
+use orrery_view::map::trails::Drawing;
+use orrery_view::raft::{
+    CLIENT, Pose, RaftMessage, Resting, RingLayout, message_trails, resting_places,
+};
 use orrery_view::subject::{MessageId, Subject};
 
 #[component]
@@ -24,13 +30,30 @@ pub fn Messages(layout: Memo<RingLayout>) -> impl IntoView {
             all.cloned().collect::<Vec<_>>()
         })
     });
+    let standing = distinct(move || {
+        all.with(|all| {
+            all.iter().filter(|it| matches!(it.pose, Pose::Stands(_))).cloned().collect::<Vec<_>>()
+        })
+    });
+    let places = memo(move || {
+        let width = |it: &RaftMessage| columns(&name(it, cx.lang.get())) as f64 * 6.6 + 32.0;
+        resting_places(&layout.get(), &standing.get(), &width)
+    });
+    let drawing = memo(move || {
+        let haste = cx.store.clock.with_untracked(|it| u64::from(it.speed.thousandths / 1000));
+        Drawing {
+            trails: message_trails(&layout.get(), &standing.get(), &places.get(), haste),
+            ..Drawing::default()
+        }
+    });
     view! {
+        {crate::motion::layer(drawing.into(), NodeRef::new())}
         <For
             each=move || all.get()
             key=|it| (it.id, it.from, it.to, it.label.clone(), matches!(it.pose, Pose::Flies(_)))
             children=move |message| match message.pose {
                 Pose::Flies(progress) => flying(cx, layout, &message, progress),
-                Pose::Stands(_) => stepped(cx, layout, &message, all),
+                Pose::Stands(_) => stepped(cx, layout, &message, all, places),
             }
         />
     }
@@ -69,51 +92,38 @@ fn flying(
     .into_any()
 }
 
-/// Renders a message that rests, or that the last step delivered.
+/// Renders the name of a message that rests, or that the last step has lost.
 fn stepped(
     cx: RaftContext,
     layout: Memo<RingLayout>,
     message: &RaftMessage,
     all: ReadSignal<Vec<RaftMessage>>,
+    places: Memo<Vec<Resting>>,
 ) -> AnyView {
     let RaftMessage { id, from, to, lost, .. } = *message;
     let has_arrived = matches!(id, MessageId::Arrived(_));
-    let follows = move |other: &&RaftMessage| {
-        let is_later = matches!(other.id, MessageId::UnderWay(_)) && (has_arrived || other.id > id);
-        is_later && (other.from, other.to) == (from, to)
+    if has_arrived && !lost {
+        return ().into_any();
+    }
+    let resting = memo(move || places.with(|all| all.iter().find(|it| it.id == id).copied()));
+    let style = move || resting.get().map(|it| path_style(it.place, it.place));
+    let class = move || {
+        let block = if has_arrived { "ring__arrival" } else { "ring__message" };
+        dom::classes(block, &[("bare", resting.get().is_some_and(|it| !it.is_named))])
     };
-    let style = memo(move || {
-        let later = all.with(|all| all.iter().filter(follows).count());
-        layout.with(|layout| {
-            let rest = layout.resting_place((from, to), later);
-            match has_arrived {
-                false => path_style(layout.seat(from), rest),
-                true if lost => path_style(rest, rest),
-                // A write's first step ends with its arrival.
-                true if from == CLIENT => path_style(layout.seat(from), layout.seat(to)),
-                true => path_style(rest, layout.seat(to)),
-            }
-        })
-    });
     let label = label(cx, layout, message);
     if has_arrived || from == CLIENT || to == CLIENT {
-        let class = if has_arrived { "ring__arrival" } else { "ring__message" };
-        return view! {
-            <span class=class data-look=look(message) style=move || style.get() aria-hidden="true">
-                {label}
-            </span>
-        }
-        .into_any();
+        return view! { <span class=class data-look=look(message) style=style aria-hidden="true">{label}</span> }.into_any();
     }
     let is_held = move || all.with(|all| all.iter().any(|it| it.id == id && it.held));
     view! {
         <button
             type="button"
-            class="ring__message"
+            class=class
             data-look=look(message)
             data-held=is_held
             aria-pressed=move || (cx.selected.get() == Some(Subject::Message(id))).to_string()
-            style=move || style.get()
+            style=style
             on:click=move |_| cx.select(Subject::Message(id))
         >
             {label}
@@ -125,24 +135,31 @@ fn stepped(
 /// Renders a message's name, and an arrow that points at its receiver.
 fn label(cx: RaftContext, layout: Memo<RingLayout>, message: &RaftMessage) -> AnyView {
     let route = (message.from, message.to);
-    let text = message.label.clone();
-    let text = move || match route.0 == CLIENT || route.1 == CLIENT {
-        true => text.to_string(),
-        false => raft::label(&text, cx.lang.get()),
-    };
+    let message = message.clone();
+    let text = move || name(&message, cx.lang.get());
     let turn = move || {
         let Point { x, y } = layout.with(|layout| layout.direction(route));
         format!("transform:matrix({x:.2},{y:.2},{:.2},{x:.2},0,0)", -y)
     };
-    view! { {text}<span class="ring__arrow" style=turn><Icon name="right"/></span> }.into_any()
+    view! { <span>{text}</span><span class="ring__arrow" style=turn><Icon name="right"/></span> }
+        .into_any()
+}
+
+fn name(message: &RaftMessage, lang: Lang) -> String {
+    match message.from == CLIENT || message.to == CLIENT {
+        true => message.label.to_string(),
+        false => raft::label(&message.label, lang),
+    }
 }
 
 /// Returns the value of `data-look`.
-const fn look(message: &RaftMessage) -> &'static str {
+fn look(message: &RaftMessage) -> &'static str {
     match (message.kind, message.is_response) {
         _ if message.lost => "lost",
         (FlightKind::Vote, true) => "vote response",
         (FlightKind::Vote, false) => "vote",
+        (_, true) if message.is_heartbeat() => "heartbeat response",
+        (_, false) if message.is_heartbeat() => "heartbeat request",
         (_, true) => "response",
         (_, false) => "request",
     }

@@ -74,6 +74,9 @@ pub fn RaftSandbox() -> impl IntoView {
         <section
             class="raft"
             class:raft--lesson=has_lesson
+            class:raft--stepped=move || {
+                !cx.raft.is_real_time.get() && !cx.mode.is_interactive() || !cx.store.playing.get()
+            }
             class:raft--many=move || { size.get().0 > 5 }
             class:raft--progress=move || cx.raft.shows_progress.get() || has_learner.get()
             data-members=move || size.get().0

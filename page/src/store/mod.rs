@@ -35,8 +35,10 @@ use orrery_view::editor::{ExampleGroup, ExampleView, FileView};
 use orrery_view::flight::{Flight, StepView};
 use orrery_view::focus::Focus;
 use orrery_view::inspector::{InspectorView, Section};
+use orrery_view::masters::MastersView;
+use orrery_view::masters::duties::Duties;
 use orrery_view::network::NetworkView;
-use orrery_view::node::{BalancerView, MasterView, WorkerView};
+use orrery_view::node::{MasterView, WorkerView};
 use orrery_view::object::ObjectView;
 use orrery_view::order::natural;
 use orrery_view::overview::Overview;
@@ -119,7 +121,9 @@ pub struct ViewStore {
     pub stored: StoredSignals,
     /// The messages in flight. The map draws each on its wire, whatever its progress.
     pub flights: RwSignal<Vec<Flight>>,
-    pub balancer: RwSignal<BalancerView>,
+    /// The masters as machines, and who held their duties.
+    pub machines: RwSignal<Option<Arc<MastersView>>>,
+    pub duties: RwSignal<Arc<Duties>>,
     /// What a lesson, a link or an embed chooses to show.
     pub focus: RwSignal<Focus>,
     /// The highlighted values, which the terminal marks too.
@@ -296,6 +300,8 @@ impl ViewStore {
             Change::Narration(narration) => self.narration.set(narration),
             Change::Motion(motion) => self.motion.set(motion),
             Change::Caption(caption) => self.caption.set(caption),
+            Change::Masters(view) => self.machines.set(view),
+            Change::Duties(duties) => self.duties.set(duties),
             Change::Lanes(lanes) => self.lanes.set(lanes),
             Change::Branches(branches) => set_if_changed(self.branches, branches),
             Change::Comparison(comparison) => set_if_changed(self.comparison, comparison),
@@ -359,7 +365,7 @@ impl ViewStore {
             PictureChange::ObjectGone(id) => self.objects.remove(&id),
             PictureChange::Pod(view) => self.put_pod(view),
             PictureChange::PodGone(id) => self.remove_pod(&id),
-            PictureChange::Balancer(view) => self.balancer.set(view),
+            PictureChange::Balancer(_) => {}
             PictureChange::Cuts(cuts) => self.cuts.set(cuts),
         }
     }

@@ -120,6 +120,13 @@ pub fn step_through(cx: StoryContext, subject: Subject) {
     }));
 }
 
+/// Opens the story of a write inside etcd, which the user then steps through.
+pub fn follow_write(cx: StoryContext, subject: Subject) {
+    crate::close_up::end_zoom(cx.to());
+    open(cx, subject);
+    dom::focus_soon("time-next");
+}
+
 /// Ends the story, if one is open.
 pub fn end(cx: StoryContext) {
     if cx.mode.is_replaying() {
@@ -132,6 +139,8 @@ pub fn end(cx: StoryContext) {
 pub fn interrupt(cx: StoryContext) {
     set_if_changed(cx.story.is_awaited, false);
     set_if_changed(cx.story.leads_to_details, false);
+    end(cx);
+    // A write's story has returned to the story that it belongs to.
     end(cx);
 }
 

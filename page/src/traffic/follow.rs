@@ -1,5 +1,5 @@
 //! Opens the App view for traffic. Links, embeds and lessons may ask for `placement` while users
-//! are on, and the Cluster view draws no traffic.
+//! are on, and the Cluster view draws traffic only beneath the unfolded masters.
 
 use leptos::prelude::*;
 
@@ -8,12 +8,16 @@ use crate::derived::distinct;
 use crate::page::Centre;
 use crate::store::set_if_changed;
 use crate::url;
+use orrery_view::focus::{Focus, Part};
 
 /// The names of the views in a lesson's `show` lines.
 const VIEWS: [&str; 5] = ["app", "placement", "network", "raft", "objects"];
 
 /// Returns the view in which a lesson's step that asks for `centre` begins.
-pub fn view_for(cx: TrafficContext, centre: Centre) -> Centre {
+pub fn view_for(cx: TrafficContext, centre: Centre, focus: &Focus) -> Centre {
+    if focus.highlights(Part::ControlPlane) && cx.store.machines.with_untracked(Option::is_some) {
+        return centre;
+    }
     let has_users = cx.store.traffic.is_on.get_untracked() && !cx.store.is_large.get_untracked();
     if centre == Centre::Map && has_users { Centre::App } else { centre }
 }
@@ -56,6 +60,7 @@ pub fn follow(cx: TrafficContext) {
         let is_picture = matches!(cx.centre.get_untracked(), Centre::App | Centre::Map);
         if follows
             && is_picture
+            && !cx.map.shows_machines.get_untracked()
             && !cx.layout.as_table.get_untracked()
             && !untrack(|| store.mode.has_story())
         {

@@ -28,6 +28,7 @@ use orrery_view::subject::Subject;
 feature_context! {
     TrafficContext {
         editor: crate::editor::EditorState,
+        map: crate::map::MapState,
         workspace: crate::workspace::WorkspaceState,
     }
 }

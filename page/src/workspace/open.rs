@@ -10,6 +10,7 @@ use super::document::terminal_input;
 use super::{Workspace, alerts};
 use crate::learn::as_exam_attempt;
 use crate::page::{Centre, LayoutPanel};
+use crate::player::detour;
 use crate::storage::new_session;
 use crate::text::Message;
 use crate::toasts::{ToastAction, notify};
@@ -273,12 +274,10 @@ impl Workspace {
     fn enter_lesson(self, session: Session) {
         let store = self.cx.store;
         let previous = self.leave().map(|it| (it, self.cx.centre.get_untracked()));
-        let own = if untrack(|| store.mode.has_lesson()) {
-            self.before_lesson.get_value()
-        } else {
-            previous
-        };
-        let has_work = untrack(|| !store.mode.has_lesson() && store.shells.has_lines());
+        let is_in_lesson =
+            untrack(|| store.mode.has_lesson() || detour::is_under_way(self.cx.to()));
+        let own = if is_in_lesson { self.before_lesson.get_value() } else { previous };
+        let has_work = !is_in_lesson && untrack(|| store.shells.has_lines());
         let on_opened = move || {
             self.push_history_entry();
             self.before_lesson.set_value(own.clone());

@@ -24,7 +24,7 @@ pub const TAB: &str = "tab";
 pub const TABS: [&str; 4] = ["tables", "usage", "logs", "cloud"];
 
 /// The parts that `only` and `highlight` name.
-pub const PARTS: [&str; 26] = [
+pub const PARTS: [&str; 27] = [
     "control-plane",
     "kubelet",
     "containerd",
@@ -51,6 +51,7 @@ pub const PARTS: [&str; 26] = [
     "scheduler",
     "controller-manager",
     "etcd",
+    "log",
 ];
 
 /// What `zoom` has before the name of a component. No pod's name has a colon.

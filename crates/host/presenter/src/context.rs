@@ -25,6 +25,7 @@ pub(crate) enum UpdateSlot {
     Activity = 6,
     Stored = 8,
     Step = 9,
+    Masters = 10,
     Network = 11,
 }
 

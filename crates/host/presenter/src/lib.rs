@@ -19,6 +19,8 @@
 //! - `narrator` follows the causes in the records to say who saw what, and did what. `story` lets
 //!   it read the session, or a copy that runs ahead. `walkthrough` plays the steps, and those of a
 //!   narrated lesson. `caption` chooses the sentence above the picture.
+//! - `masters` reads who leads and who is connected to whom, and from the records who held each
+//!   duty over time.
 //! - `past` tries a line that is typed in the past on a copy, and a read starts no branch.
 //! - `stored` lists the user's objects below their owners, and follows the last command. Records
 //!   have no bodies, so it reads a list's items from the packet, on a copy of the session.
@@ -58,6 +60,7 @@ mod inspector;
 mod js_api;
 mod lookup;
 mod map;
+mod masters;
 mod memory;
 mod names;
 mod narrator;

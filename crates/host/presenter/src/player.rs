@@ -67,6 +67,13 @@ impl PlayerHandler<'_> {
         self.playhead.out.extend(self.player.take().map(|_| Change::Player(None)));
     }
 
+    /// Makes the moment shown the end of the branch, so that the lesson's later commands never run.
+    pub(super) fn drop_future(&mut self) {
+        self.playhead.session.settle();
+        self.playhead.session.truncate();
+        self.apply_effect(Effect::BranchRewritten);
+    }
+
     /// Performs an action of the learner's.
     pub(super) fn act(&mut self, action: PlayerAction) {
         if action == PlayerAction::Next && self.skip_playback() {

@@ -44,18 +44,15 @@ pub fn record_story(examples: &str) -> Result<Recording, String> {
     while recorder.host.run(Duration::ZERO).busy {}
     let apply = Intent::Apply { file: file.name.clone(), text: file.text.clone() };
     recorder.perform(vec![Intent::Play, apply, Intent::Story(StoryAction::PlayFirst)]);
-    let story = recorder.views.whole().iter().find_map(|change| match change {
-        Change::Story(story) => story.clone(),
-        _ => None,
-    });
+    let story = recorder.story().ok_or("the first manifest has no story")?;
     let mut steps = Vec::new();
-    for (step, told) in story.ok_or("the first manifest has no story")?.steps.iter().enumerate() {
-        let mut frame = |beat: Option<usize>| {
-            recorder.perform(vec![Intent::Story(StoryAction::Show { step, beat })]);
-            recorder.take_changes()
-        };
-        let beats = (0..told.beats.len()).map(Some).map(&mut frame).collect();
-        steps.push(RecordedStep { beats, changes: frame(None), ..RecordedStep::default() });
+    for (step, told) in story.steps.iter().enumerate() {
+        let beats = (0..told.beats.len()).map(|beat| recorder.frame(step, Some(beat))).collect();
+        steps.push(RecordedStep {
+            beats,
+            changes: recorder.frame(step, None),
+            ..RecordedStep::default()
+        });
     }
     Ok(Recording { lesson: None, applied: Some(file), steps })
 }
@@ -86,9 +83,15 @@ pub fn record(examples: &str, name: &str) -> Result<Recording, String> {
         recorder.perform(vec![Intent::Seek(SeekTo::Step(number))]);
         let requests = recorder.requests().ok_or("the lesson has closed")?;
         recorder.perform(requests.clone());
+        let count = recorder.story().and_then(|it| Some(it.steps.get(number)?.beats.len()));
+        let beats: Vec<_> =
+            (0..count.unwrap_or(0)).map(|beat| recorder.frame(number, Some(beat))).collect();
+        if !beats.is_empty() {
+            recorder.perform(vec![Intent::Seek(SeekTo::Step(number))]);
+        }
         let changes = recorder.take_changes();
         let empty_panels = recorder.empty_panels();
-        steps.push(RecordedStep { beats: Vec::new(), changes, requests, empty_panels });
+        steps.push(RecordedStep { beats, changes, requests, empty_panels });
     }
     Ok(Recording { lesson: opened.map(|opened| (document, opened)), applied: None, steps })
 }
@@ -106,6 +109,19 @@ impl Recorder {
         let changes = self.recorded.changes_to(&self.views);
         self.recorded.clone_from(&self.views);
         changes
+    }
+
+    /// Shows a step while a beat runs, or its last frame. Returns the changes.
+    fn frame(&mut self, step: usize, beat: Option<usize>) -> Vec<Change> {
+        self.perform(vec![Intent::Story(StoryAction::Show { step, beat })]);
+        self.take_changes()
+    }
+
+    fn story(&self) -> Option<std::sync::Arc<orrery_view::story::StoryView>> {
+        self.views.whole().iter().find_map(|change| match change {
+            Change::Story(story) => story.clone(),
+            _ => None,
+        })
     }
 
     /// Sends the intents and works until the views are complete. Returns the events.

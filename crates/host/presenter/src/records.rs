@@ -1,6 +1,6 @@
 //! The records of a session, up to the displayed moment.
 
-use orrery_cluster::{Record, Session};
+use orrery_cluster::{Cluster, Record, Session};
 use orrery_sim::RecordId;
 use orrery_view::story::ActivityEvent;
 use orrery_view::walkthrough::Step;
@@ -31,6 +31,16 @@ pub(crate) fn before(session: &Session, end: RecordId) -> impl Iterator<Item = (
 /// Returns the records up to the displayed moment, newest first.
 pub(crate) fn newest_first(session: &Session) -> impl Iterator<Item = (RecordId, &Entry)> {
     before(session, session.cluster().next_record())
+}
+
+/// Returns the cluster at a position, which a copy of the session replays unless it is the present.
+pub(crate) fn cluster_at(session: &Session, position: u64) -> Cluster {
+    if position >= session.cluster().moment().position {
+        return session.cluster().clone();
+    }
+    let mut copy = session.clone();
+    copy.seek_position(position);
+    copy.cluster().clone()
 }
 
 /// Returns the key whose write to etcd a record reports.

@@ -19,6 +19,7 @@ use orrery_view::walkthrough::{Step, StepCursor, adjacent_step, current_step};
 
 use super::context::Refresh;
 use super::inspector::Inspector;
+use super::masters::entry::Followed;
 use super::playhead::Playhead;
 use super::story::live::Live;
 use super::story::{self, FirstApply, Interruption, Story};
@@ -31,6 +32,8 @@ pub(crate) struct WalkthroughState {
     pub story: Option<Story>,
     /// The steps of the open narrated lesson, each of which names its branch.
     pub lesson: Option<Vec<Step>>,
+    /// The entry that the lesson follows through the members' logs.
+    pub lesson_entry: Option<Followed>,
     /// The step that the user went to.
     pub chosen: Option<usize>,
     pub pacer: Pacer,
@@ -45,9 +48,19 @@ pub(crate) struct ShownStep {
     pub total: usize,
     /// The beat that runs; `None` in the last frame.
     pub beat: Option<usize>,
+    /// What the steps are about.
+    pub subject: Subject,
 }
 
 impl WalkthroughState {
+    /// Returns the entry that the steps follow through the members' logs.
+    pub(crate) fn entry(&self) -> Option<&Followed> {
+        match &self.story {
+            Some(story) => story.entry.as_ref(),
+            None => self.lesson.as_ref().and(self.lesson_entry.as_ref()),
+        }
+    }
+
     /// Returns the current position among the steps.
     pub(crate) fn cursor(&self, session: &Session) -> StepCursor {
         StepCursor { position: session.cluster().moment().position, step: self.chosen }
@@ -178,6 +191,31 @@ impl Walkthrough<'_> {
         }
     }
 
+    /// Opens the story of a write from within the open story, to which it returns.
+    pub(super) fn start_inner_story(&mut self, mut inner: Story) {
+        if let Some(mut open) = self.state.story.take() {
+            (inner.was_playing, inner.opened_at) = (open.was_playing, open.opened_at);
+            // One write's two stories take each other's place.
+            inner.outer = match open.entry {
+                Some(_) => open.outer.take(),
+                None => Some((Box::new(open), self.state.chosen.unwrap_or(0))),
+            };
+        }
+        self.start_story(inner);
+    }
+
+    /// Returns to the outer story if there is one, and else to the moment before the story.
+    pub(super) fn leave_story(&mut self) {
+        match self.state.story.as_mut().and_then(|it| it.outer.take()) {
+            Some((outer, step)) => {
+                self.state.story = Some(*outer);
+                self.playhead.refresh.request(Refresh::All);
+                self.show(step, None);
+            }
+            None => self.end_story(Interruption::Return),
+        }
+    }
+
     pub(super) fn end_story(&mut self, interruption: Interruption) {
         let Some(story) = self.state.story.take() else { return };
         self.state.chosen = None;
@@ -204,7 +242,7 @@ impl Walkthrough<'_> {
             _ if back => self.show(to, None),
             Some(running) if self.state.pacer.beat().is_some() => self.show(running, None),
             _ if to < view.steps.len() => self.play_step(to),
-            _ if self.state.story.is_some() => self.end_story(Interruption::Return),
+            _ if self.state.story.is_some() => self.leave_story(),
             _ => self.playhead.out.push(Change::Notice(Notice::NothingAhead)),
         }
     }
@@ -242,7 +280,7 @@ impl Walkthrough<'_> {
         if self.state.story.is_some() {
             story::move_to(self.playhead.session, position);
         } else if step.branch.is_some() || position != here || *self.playhead.work != Work::Idle {
-            self.playhead.seek(step.seek_target());
+            self.playhead.seek(Step { position, ..step.clone() }.seek_target());
         }
         self.state.chosen = Some(to);
     }
@@ -285,7 +323,7 @@ impl Walkthrough<'_> {
             (_, None, shown) => {
                 self.state.pacer = Pacer::default();
                 if !shown.is_some_and(|it| it.step.is_failure()) {
-                    self.end_story(Interruption::Return);
+                    self.leave_story();
                 }
             }
         }
@@ -308,6 +346,7 @@ impl Walkthrough<'_> {
                 | Intent::Overview(_)
                 | Intent::PodCards(_)
                 | Intent::PodEnv(_)
+                | Intent::Duties(_)
                 | Intent::Zoom(_)
                 | Intent::ZoomComponent(_)
                 | Intent::Bench(_)
@@ -338,7 +377,14 @@ impl Walkthrough<'_> {
         let view = self.view()?;
         let at = self.state.current(&view.steps, self.playhead.session)?;
         let step = view.steps.get(at)?.clone();
-        Some(ShownStep { step, at, total: view.steps.len(), beat: self.state.pacer.beat() })
+        let subject = view.subject.clone();
+        Some(ShownStep {
+            step,
+            at,
+            total: view.steps.len(),
+            beat: self.state.pacer.beat(),
+            subject,
+        })
     }
 }
 

@@ -9,6 +9,7 @@ use super::{Origin, Player, Position, Record};
 use orrery_cluster::{Branch, BranchId, Command, Moment, Session};
 use orrery_scenario::{LessonStep, Script, ScriptRunner};
 use orrery_view::clock;
+use orrery_view::focus::Focus;
 use orrery_view::player::PlayerAction;
 use orrery_view::walkthrough::{Step, StepContent};
 
@@ -47,6 +48,16 @@ impl Player {
         };
         let steps = self.script.beats.iter().zip(&self.records).map(step);
         self.is_narrated.then(|| steps.collect())
+    }
+
+    /// Returns what each step chooses to show.
+    pub fn focuses(&self) -> Vec<Focus> {
+        let mut focus = Focus::default();
+        let enter = |step: &LessonStep| {
+            focus.enter_step(&step.show);
+            focus.clone()
+        };
+        self.script.beats.iter().map(enter).collect()
     }
 
     /// Returns the step of a narrated lesson to which an action leads.

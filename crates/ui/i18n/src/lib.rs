@@ -32,6 +32,7 @@ pub mod layout;
 pub mod manifests;
 pub mod manual;
 pub mod map;
+pub mod masters;
 #[cfg(test)]
 mod names_tests;
 pub mod narrator;

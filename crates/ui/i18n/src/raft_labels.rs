@@ -6,6 +6,7 @@ crate::texts! {
     NO_MAJORITY = "no majority", "과반 없음";
     ELECTION_TIMER = "election timer", "선출 타이머";
     TERM = "color: term", "색: 임기";
+    ROUTINE = "routine, such as a Lease’s renewal", "Lease 갱신 같은 일상 항목";
     IN_MEMORY = "in memory", "메모리에만 있음";
     ON_DISK = "on disk", "디스크에 저장됨";
     APPLIED = "applied", "적용됨";

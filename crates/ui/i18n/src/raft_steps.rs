@@ -12,23 +12,20 @@ crate::texts! {
         "There is no leader. An election needs {quorum} of {voters} votes.",
         "리더가 없습니다. 당선되려면 {voters}표 중 {quorum}표가 필요합니다.";
     timers(list: &str) =
-        "Time passes. Election timers, in ticks: {list}.",
-        "시간이 흐릅니다. 선출 타이머: {list}";
-    timer(member: &str, elapsed: u64, timeout: u64) =
-        "{member} at {elapsed} of {timeout}",
-        "{member}{은} {timeout}틱 중 {elapsed}틱 경과";
+        "Time passes, and the election timers run down: {list}.",
+        "시간이 흘러 선출 타이머가 줄어듭니다. {list}.";
+    timer(member: &str, seconds: &str) = "{member} has {seconds} s left", "{member}{은} {seconds}초 남음";
     more_timers(count: usize) = "and {count} more", "그 외 {count}개";
     heartbeats_cut(member: &str, peers: &str) =
         "{member} sends heartbeats, but they cannot reach {peers}.",
         "{member}의 하트비트가 {peers}에 닿지 못합니다.";
-    FOLDED = "This step folds heartbeats that only repeat.",
-        "반복되는 하트비트를 한 단계로 묶었습니다.";
+    FOLDED = "The next heartbeats change nothing.", "이어지는 하트비트는 아무것도 바꾸지 못합니다.";
     sends_heartbeats(member: &str) =
         "{member} sends heartbeats, so that no follower starts an election.",
         "{member}{이} 하트비트를 보냅니다. 하트비트를 받는 팔로워는 리더 선출을 시작하지 않습니다.";
     heartbeat(member: &str, sender: &str) =
         "{member} gets a heartbeat from {sender} and resets its election timer.",
-        "{member}{이} {sender}의 하트비트를 받고 선출 타이머를 0으로 되돌립니다.";
+        "{member}{이} {sender}의 하트비트를 받고 선출 타이머를 초기화합니다.";
     heartbeat_response(member: &str, sender: &str) =
         "{member} gets a heartbeat response, so it knows that {sender} follows it.",
         "{member}{이} 하트비트 응답을 받아 {sender}{이} 자신을 따른다는 것을 압니다.";

@@ -134,6 +134,11 @@ pub enum Change {
     /// A message for the client of the JavaScript API.
     #[doc(hidden)]
     JsApi(orrery_ui_model::js_api::Reply),
+    /// The masters as machines; `None` unless there are several, or a write is followed.
+    #[doc(hidden)]
+    Masters(Option<Arc<orrery_view::masters::MastersView>>),
+    #[doc(hidden)]
+    Duties(Arc<orrery_view::masters::duties::Duties>),
     /// The playback state.
     Clock(ClockView),
     /// The timeline lanes, sent at most a few times a second.

@@ -111,6 +111,7 @@ mod tests {
         let beat = |kind| Beat {
             kind,
             program: Location::Terminal,
+            peers: Vec::new(),
             row: None,
             label: Default::default(),
             count: 1,

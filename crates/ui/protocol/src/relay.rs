@@ -346,6 +346,7 @@ const fn is_read_only(intent: &Intent) -> bool {
             | Intent::Overview(_)
             | Intent::PodCards(_)
             | Intent::PodEnv(_)
+            | Intent::Duties(_)
             | Intent::Motion(_)
     )
 }

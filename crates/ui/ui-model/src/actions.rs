@@ -323,12 +323,17 @@ fn master_links(picture: &Picture, lang: Lang) -> Vec<MenuItem> {
 }
 
 fn stop(label: String, name: &SmolStr) -> MenuItem {
-    let command = format!("ssh {name} sudo poweroff");
+    let command = power_command(name, false);
     MenuItem::fault(label, command, Fault::StopHost(name.clone())).harmful()
 }
 
+/// Returns the line that switches a machine on, or cuts its power.
+pub fn power_command(name: &str, is_on: bool) -> String {
+    format!("virsh {} {name}", if is_on { "start" } else { "destroy" })
+}
+
 fn start(name: &SmolStr, lang: Lang) -> MenuItem {
-    let command = format!("virsh start {name}");
+    let command = power_command(name, true);
     MenuItem::fault(
         cluster::action_start(name).plain(lang),
         command,
@@ -377,7 +382,7 @@ mod tests {
         assert_eq!(groups[0].hands[0].act, MenuAction::AskReplicas(web, 6));
         let node = actions_for(&picture, &Subject::node("node-1"), Lang::Ko);
         assert_eq!(commands(&node)[0], "kubectl cordon node-1");
-        assert_eq!(commands(&node)[3], "ssh node-1 sudo poweroff");
+        assert_eq!(commands(&node)[3], "virsh destroy node-1");
         assert!(actions_for(&picture, &Subject::node("nope"), Lang::En).is_empty());
     }
 

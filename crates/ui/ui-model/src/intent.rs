@@ -174,6 +174,9 @@ pub enum Intent {
     /// Sets whether stories move. Without motion, they show last frames and wait to be started.
     #[doc(hidden)]
     Motion(bool),
+    /// Says whether Details shows who held the duties of the control plane.
+    #[doc(hidden)]
+    Duties(bool),
 }
 
 impl Intent {
@@ -223,6 +226,7 @@ impl Intent {
                 | Self::Overview(_)
                 | Self::PodCards(_)
                 | Self::PodEnv(_)
+                | Self::Duties(_)
                 | Self::Zoom(_)
                 | Self::ZoomComponent(_)
                 | Self::Compare(_)

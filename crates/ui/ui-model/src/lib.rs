@@ -28,6 +28,7 @@ pub mod intent;
 pub mod js_api;
 pub mod keys;
 pub mod map;
+pub mod masters;
 pub mod mode;
 pub mod operations;
 pub mod overview_paint;

@@ -1,7 +1,7 @@
 //! Beats: the things that travel in a step of a story, one after another.
 //!
-//! Invariant: every beat stands for one record of the timeline, and goes between the API server and
-//! one program. No beat goes from one watcher to another.
+//! Invariant: every beat stands for one record of the timeline. Apart from etcd's own and a Lease,
+//! it goes between the API server and one program, and never from one watcher to another.
 
 use std::time::Duration;
 
@@ -30,6 +30,24 @@ pub enum BeatKind {
     Conclusion,
     /// Time passes until the program acts.
     Wait,
+    /// A request goes through the API server, and hangs at its etcd.
+    Stuck,
+    /// The API server ends such a request with an error.
+    Timeout,
+    /// A client opens a connection to an API server.
+    Connect,
+    /// The load balancer checks an API server's health.
+    Check,
+    /// A Lease passes from the peer to the program.
+    Lease,
+    /// A member asks its peers for their votes, and gets them.
+    Vote,
+    Ballot,
+    /// A member sends a log entry to its peers, which confirm it, and hear of its commit.
+    Entry,
+    Confirm,
+    Commit,
+    Heartbeat,
 }
 
 impl BeatKind {
@@ -44,7 +62,23 @@ impl BeatKind {
             Self::Call => "call",
             Self::Conclusion => "conclusion",
             Self::Wait => "wait",
+            Self::Stuck => "stuck",
+            Self::Timeout => "timeout",
+            Self::Connect => "connect",
+            Self::Check => "check",
+            Self::Lease => "lease",
+            Self::Vote => "vote",
+            Self::Ballot => "ballot",
+            Self::Entry => "entry",
+            Self::Confirm => "confirm",
+            Self::Commit => "commit",
+            Self::Heartbeat => "heartbeat",
         }
+    }
+
+    /// Returns whether its way ends short of its goal.
+    pub const fn is_stopped(self) -> bool {
+        matches!(self, Self::Refused | Self::Missed | Self::Stuck)
     }
 }
 
@@ -53,6 +87,8 @@ pub struct Beat {
     pub kind: BeatKind,
     /// The end that is not the API server.
     pub program: Location,
+    /// The other ends, where the masters are drawn: one API server, or some members.
+    pub peers: Vec<Location>,
     /// The object whose row in etcd is the other end.
     pub row: Option<ObjectId>,
     /// A few words, such as `new ReplicaSet`.
@@ -77,6 +113,10 @@ impl Beat {
             BeatKind::Write | BeatKind::Watch | BeatKind::Missed | BeatKind::Wait => 1700,
             BeatKind::Refused | BeatKind::Request | BeatKind::Reply | BeatKind::Call => 1000,
             BeatKind::Conclusion => 900,
+            BeatKind::Stuck | BeatKind::Entry => 2000,
+            BeatKind::Connect | BeatKind::Lease | BeatKind::Timeout => 1500,
+            BeatKind::Check | BeatKind::Vote | BeatKind::Ballot => 1100,
+            BeatKind::Confirm | BeatKind::Commit | BeatKind::Heartbeat => 1100,
         };
         Duration::from_millis(if self.is_repeat { millis * 6 / 10 } else { millis })
     }

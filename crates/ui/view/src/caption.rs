@@ -44,6 +44,12 @@ pub enum CaptionButton {
     /// Opens the scheduler, which chose this node.
     WhyNode(SmolStr),
     LookInside(Component),
+    /// Follows the write of this revision through the members' logs.
+    InsideEtcd(u64),
+    /// Follows it message by message.
+    SingleMessages(u64),
+    /// Opens the Raft view on the cluster's etcd, at this moment.
+    OpenRaft,
     /// Lists the steps in Details.
     AllSteps,
     /// Skips the time until a countdown ends.

@@ -47,6 +47,8 @@ pub enum Part {
     Scheduler,
     ControllerManager,
     Etcd,
+    /// The members' logs, with the entry of a lesson's last command.
+    Log,
 }
 
 impl Part {
@@ -78,10 +80,11 @@ impl Part {
         Self::Scheduler,
         Self::ControllerManager,
         Self::Etcd,
+        Self::Log,
     ];
 
-    const PLANE_PROGRAMS: [Self; 4] =
-        [Self::Apiserver, Self::Scheduler, Self::ControllerManager, Self::Etcd];
+    const PLANE_PROGRAMS: [Self; 5] =
+        [Self::Apiserver, Self::Scheduler, Self::ControllerManager, Self::Etcd, Self::Log];
 
     const PROBE_KINDS: [Self; 3] = [Self::Startup, Self::Readiness, Self::Liveness];
 

@@ -54,6 +54,7 @@ pub mod interned;
 pub mod layout;
 pub mod library;
 pub mod map;
+pub mod masters;
 pub mod network;
 pub mod node;
 pub mod object;

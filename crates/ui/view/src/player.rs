@@ -208,6 +208,9 @@ pub enum PlayerAction {
     FastForward,
     /// Closes the lesson and keeps its cluster.
     Leave,
+    /// Closes a narrated lesson, and drops what follows the moment shown.
+    #[doc(hidden)]
+    Detour,
     /// Makes the lesson a task of an exam, or an ordinary one again.
     SetExam(bool),
 }

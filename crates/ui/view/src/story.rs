@@ -23,8 +23,10 @@ pub enum StoryAction {
     Open(Subject),
     /// Shows a step while this beat runs, or else its last frame, and does not go on from there.
     Show { step: usize, beat: Option<usize> },
-    /// Returns to the present.
+    /// Returns to the present, or from a write to the story that it belongs to.
     End,
+    /// Ends the story at the moment shown, for the Raft view to go on from there.
+    HandToRaft,
 }
 
 /// The steps that the time bar goes through.
@@ -69,6 +71,10 @@ pub struct StoryStep {
     pub line: Option<SourceLine>,
     /// The workload's pods after the step.
     pub census: Option<Census>,
+    /// The revision of the write that the step shows.
+    pub revision: Option<u64>,
+    /// Whether it needs the masters drawn as machines.
+    pub is_of_masters: bool,
     /// The trails of earlier steps that the last frame shows again.
     pub recap: Vec<crate::beat::Beat>,
 }

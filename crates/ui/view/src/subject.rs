@@ -210,12 +210,27 @@ pub enum Subject {
     /// The story of what the cluster began by itself, by the millisecond at which it did.
     #[doc(hidden)]
     Incident(u64),
+    /// The story of a write inside etcd, by its revision.
+    #[doc(hidden)]
+    Write(u64),
+    /// The same story, with a step for each message.
+    #[doc(hidden)]
+    WriteMessages(u64),
 }
 
 impl Subject {
     /// Returns the subject that a click on host `name` selects.
     pub fn node(name: &str) -> Self {
         Self::Object(ObjectId::node(name))
+    }
+
+    /// Returns whether selecting it opens a story.
+    #[doc(hidden)]
+    pub const fn is_story(&self) -> bool {
+        matches!(
+            self,
+            Self::Command(_) | Self::Incident(_) | Self::Write(_) | Self::WriteMessages(_)
+        )
     }
 
     /// Returns a label short enough for a list column: `deployment/web`, `master-2/etcd`.
@@ -247,6 +262,8 @@ impl Subject {
             Self::Failure(number) => format!("failure {number}"),
             Self::Degraded => "degraded".to_owned(),
             Self::Incident(millis) => format!("incident {millis}"),
+            Self::Write(revision) => format!("write {revision}"),
+            Self::WriteMessages(revision) => format!("write-messages {revision}"),
             Self::Script => "script".to_owned(),
         }
     }
@@ -267,6 +284,8 @@ impl Subject {
             ("degraded", ..) => Some(Self::Degraded),
             ("script", ..) => Some(Self::Script),
             ("incident", ..) => Some(Self::Incident(second.parse().ok()?)),
+            ("write", ..) => Some(Self::Write(second.parse().ok()?)),
+            ("write-messages", ..) => Some(Self::WriteMessages(second.parse().ok()?)),
             ("command", ..) => Some(Self::Command(second.parse().ok()?)),
             ("failure", ..) => Some(Self::Failure(second.parse().ok()?)),
             ("request", ..) => Some(Self::Request(second.parse().ok()?)),
@@ -334,6 +353,8 @@ mod tests {
         check(Subject::Message(MessageId::UnderWay(7)), "message 7");
         check(Subject::Command(3), "command 3");
         check(Subject::Incident(61_250), "incident 61250");
+        check(Subject::Write(689), "write 689");
+        check(Subject::WriteMessages(689), "write-messages 689");
         check(Subject::Request(914), "request 914");
         check(Subject::Failure(4), "failure 4");
         check(Subject::Degraded, "degraded");

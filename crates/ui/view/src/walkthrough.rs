@@ -125,7 +125,10 @@ impl From<u64> for StepCursor {
 
 /// Returns the index of the current step: the one the user went to, or else the last visible one.
 pub fn current_step(steps: &[Step], cursor: StepCursor) -> Option<usize> {
-    let is_here = |step: &Step| step.branch.is_none() && step.position == cursor.position;
+    let is_here = |step: &Step| {
+        let mut positions = step.beats.iter().map(|it| it.position).chain([step.position]);
+        step.branch.is_none() && positions.any(|it| it == cursor.position)
+    };
     let chosen = cursor.step.filter(|step| steps.get(*step).is_some_and(is_here));
     let is_visible = |step: &Step| step.branch.is_none() && step.position <= cursor.position;
     chosen.or_else(|| steps.iter().rposition(is_visible))

@@ -6,6 +6,7 @@ use orrery_view::beat::BeatKind;
 use orrery_view::caption::{Caption, CaptionButton, CaptionKind};
 use orrery_view::close_up::Component;
 use orrery_view::flight::StepView;
+use orrery_view::subject::Subject;
 use orrery_view::walkthrough::Step;
 
 use crate::walkthrough::ShownStep;
@@ -20,7 +21,21 @@ pub(super) fn of_step(shown: &ShownStep) -> Caption {
         kind: if step.is_failure() { CaptionKind::FailedStep } else { CaptionKind::Step },
         text,
         number: Some((shown.at + 1, shown.total)),
-        buttons: Vec::from_iter(button(step, shown.at + 1 == shown.total)),
+        buttons: buttons(shown),
+    }
+}
+
+fn buttons(shown: &ShownStep) -> Vec<CaptionButton> {
+    match shown.subject {
+        Subject::Write(revision) => {
+            vec![CaptionButton::SingleMessages(revision), CaptionButton::OpenRaft]
+        }
+        Subject::WriteMessages(_) => vec![CaptionButton::OpenRaft],
+        _ => {
+            let revision = shown.step.story().and_then(|it| it.revision);
+            let more = button(&shown.step, shown.at + 1 == shown.total);
+            more.into_iter().chain(revision.map(CaptionButton::InsideEtcd)).collect()
+        }
     }
 }
 
@@ -29,6 +44,9 @@ fn button(step: &Step, is_last: bool) -> Option<CaptionButton> {
     let Some(content) = step.story() else { return Some(CaptionButton::AllSteps) };
     if let Some(object) = content.objects.first().filter(|_| content.is_failure && is_last) {
         return Some(CaptionButton::Why(object.clone()));
+    }
+    if content.is_of_masters {
+        return Some(CaptionButton::AllSteps);
     }
     if let Some(node) = &content.chosen_node {
         return Some(CaptionButton::WhyNode(node.clone()));

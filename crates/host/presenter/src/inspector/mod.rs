@@ -226,7 +226,13 @@ impl Inspector {
 
     fn view_key(&self, ctx: InspectContext<'_>) -> ViewKey {
         match &self.subject {
-            None | Some(Subject::Command(_) | Subject::Incident(_)) => ViewKey::Nothing,
+            None
+            | Some(
+                Subject::Command(_)
+                | Subject::Incident(_)
+                | Subject::Write(_)
+                | Subject::WriteMessages(_),
+            ) => ViewKey::Nothing,
             Some(Subject::Script) => ViewKey::Script,
             Some(Subject::Failure(number)) => ViewKey::Failure(*number),
             Some(Subject::Degraded) => ViewKey::Degraded,

@@ -10,6 +10,7 @@ use orrery_view::beat::BeatKind;
 use orrery_view::story::{ActivityEvent, Actor, Census, Deciding};
 use orrery_view::subject::{Location, ObjectId, Part};
 
+use super::failover::Failover;
 use crate::records::Entry;
 
 /// An object, with the name that the map gives it.
@@ -103,8 +104,8 @@ pub(crate) enum Action {
     },
     /// The component that should react is not there.
     Stalled,
-    /// A scheduler or a controller manager has become the active one.
-    Leading,
+    /// A duty of the control plane has failed, or has passed to another master.
+    Failover(Box<Failover>),
     /// Something has happened to a machine or a process.
     Happened(ActivityEvent),
 }
@@ -160,6 +161,8 @@ pub(crate) struct Trip {
     pub record: RecordId,
     /// The position just before that record.
     pub position: u64,
+    /// The API server at the message's other end.
+    pub server: Option<Location>,
     /// What it carries.
     pub object: Named,
     pub action: Action,
@@ -194,6 +197,8 @@ pub(crate) struct Act {
     pub workload: ObjectId,
     pub trips: Vec<Trip>,
     pub place: Place,
+    /// The revision of its write.
+    pub revision: Option<u64>,
     pub census: Option<Census>,
     /// What decided the scheduler's choice of a node.
     pub deciding: Option<Deciding>,
@@ -231,6 +236,7 @@ impl Act {
             is_terminating: false,
             trips: Vec::new(),
             place,
+            revision: None,
             census: None,
             deciding: None,
             start: None,
@@ -249,8 +255,13 @@ impl Act {
         self.object.id.kind == "Pod"
     }
 
+    pub(crate) fn failover(&self) -> Option<&Failover> {
+        if let Action::Failover(failover) = &self.action { Some(failover) } else { None }
+    }
+
     pub(crate) fn is_failure(&self) -> bool {
         match self.action {
+            Action::Failover(ref failover) => failover.is_failure(),
             Action::Exited => self.observation != Some(Observation::Exit(0)),
             Action::NotReady
             | Action::Failed(_)
@@ -280,7 +291,8 @@ impl Act {
             _ => false,
         };
         // One command line is one step, whatever kinds it writes.
-        let kind = if self.is_by_user() { SmolStr::default() } else { self.object.id.kind.clone() };
+        let is_one_step = self.is_by_user() && self.failover().is_none();
+        let kind = if is_one_step { SmolStr::default() } else { self.object.id.kind.clone() };
         let is_system = self.object.id.is_system();
         Likeness { actor, action: discriminant(&self.action), is_growth, kind, is_system }
     }

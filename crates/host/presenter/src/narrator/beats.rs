@@ -27,6 +27,7 @@ pub(super) fn of_trip(trip: &Trip, program: &Location) -> Beat {
     Beat {
         kind: trip.kind,
         program: program.clone(),
+        peers: Vec::from_iter(trip.server.clone()),
         row: has_row.then(|| trip.object.id.clone()),
         label: in_each(|lang| label(trip, lang)),
         count: 1,
@@ -39,6 +40,9 @@ pub(super) fn of_trip(trip: &Trip, program: &Location) -> Beat {
 /// Returns the beats of a scene that comes `wait` after the one before it.
 pub(super) fn of_scene(scene: &Scene, wait: Duration) -> Vec<Beat> {
     let act = &scene.act;
+    if let Some(failover) = act.failover() {
+        return failover.beats.clone();
+    }
     let mut beats: Vec<Beat> = act.trips.iter().map(|it| of_trip(it, &act.program)).collect();
     if let Some(write) = beats.last_mut().filter(|it| it.kind == BeatKind::Write && scene.count > 1)
     {
@@ -57,6 +61,7 @@ pub(super) fn of_scene(scene: &Scene, wait: Duration) -> Vec<Beat> {
     let in_place = |kind: BeatKind, label: Bilingual<SmolStr>| Beat {
         kind,
         program: act.program.clone(),
+        peers: Vec::new(),
         row: None,
         label,
         count: 1,

@@ -61,8 +61,11 @@ impl<'a> Reading<'a> {
     }
 
     pub(super) fn trip(self, kind: BeatKind, object: &Named, action: &Action) -> Trip {
+        let ends = self.message().into_iter().flat_map(|it| [it.from, it.to]);
+        let server = ends.into_iter().find(|end| end.port == orrery_cluster::port::APISERVER);
         Trip {
             kind,
+            server: server.map(|it| crate::names::address_location(it, self.topology())),
             record: self.id,
             position: self.record.position,
             object: object.clone(),

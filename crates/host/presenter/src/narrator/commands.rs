@@ -50,7 +50,9 @@ impl Narrator {
             && let Some(joined) = joined(first, event)
         {
             *first = joined;
-            return last.hosts.extend(hosts);
+            last.hosts.extend(hosts);
+            let key = last.begin.record;
+            return self.follow_masters(it, key);
         }
         let mut thread = Thread::new(Subject::Command(number as u32), root, it.place());
         thread.hosts = hosts;
@@ -58,7 +60,8 @@ impl Narrator {
             thread.line = brief_line(line).into();
             thread.invocation = invocation(line);
         }
-        self.begin_thread(thread);
+        let key = self.begin_thread(thread);
+        self.follow_masters(it, key);
     }
 
     /// Returns the thread of the line that was running at a record of the terminal.
@@ -82,7 +85,9 @@ impl Narrator {
         let Some(key) = self.line_behind(during) else { return };
         let Some(thread) = self.threads.get_mut(&key) else { return };
         match record {
-            terminal::Record::Started { words } if thread.groups.is_empty() => {
+            terminal::Record::Started { words }
+                if thread.groups.is_empty() && thread.fault_at.is_none() =>
+            {
                 thread.root = Root::Line(program_of(words));
             }
             terminal::Record::Ended { code: 1.. } => {
@@ -120,7 +125,8 @@ impl Narrator {
         if !is_user {
             return self.read_refusal(it, request, answer);
         }
-        let Some(key) = self.line_behind(it) else { return };
+        let is_news = |key: &ThreadKey| answer.code < 500 || !self.has_hung(*key);
+        let Some(key) = self.line_behind(it).filter(is_news) else { return };
         let Some(thread) = self.threads.get_mut(&key) else { return };
         let Root::Line(program) = thread.root.clone() else { return };
         let refusal = (is_write && answer.code >= 400)

@@ -2,13 +2,10 @@
 
 use smol_str::SmolStr;
 
-use orrery_cluster::{Cluster, Command, Component, Record};
-use orrery_controllers as controllers;
-use orrery_etcd as etcd;
-use orrery_etcd::raft::Role;
-use orrery_scheduler as scheduler;
-use orrery_sim::{Duration, Time};
-use orrery_view::subject::{Location, ObjectId};
+use orrery_cluster::{Cluster, Command, Record};
+use orrery_sim::{Duration, HostId, Time};
+use orrery_view::story::{ActivityEvent, Fault};
+use orrery_view::subject::{Location, ObjectId, Part};
 
 use super::act::{Act, Action};
 use super::thread::{Root, Thread};
@@ -61,42 +58,62 @@ impl Narrator {
     }
 
     pub(super) fn read_machine(&mut self, it: Reading<'_>) {
-        let (component, is_election) = match &it.record.payload {
-            Record::Started(component) | Record::Stopped(component) => (*component, false),
-            Record::Etcd(at, etcd::Record::Role { role: Role::Leader, .. }) => {
-                (Component::Etcd(*at), true)
-            }
-            Record::Scheduler(at, scheduler::Record::Leading(_)) => {
-                (Component::Scheduler(*at), true)
-            }
-            Record::Controllers(at, controllers::Record::Leading) => {
-                (Component::ControllerManager(*at), true)
-            }
+        let component = match it.record.payload {
+            Record::Power(host, is_on) => return self.read_power(it, host, is_on),
+            Record::Started(component) | Record::Stopped(component) => component,
             _ => return,
         };
         let program = component_location(component, it.topology());
         let Location::Part(host, _) = program.clone() else { return };
-        let thread = match is_election {
-            true => self.fault_of_master(it),
-            false => {
-                let Some(thread) = self.line_on(it, &host) else { return };
-                Some(thread)
+        let is_of_line = |key: &ThreadKey| matches!(self.threads[key].root, Root::Line(_));
+        let Some(key) = self.line_on(it, &host).filter(is_of_line) else { return };
+        self.note_fault(it, key, &host);
+        self.tell_event(it, key, program, describe(it.record, it.session).event);
+    }
+
+    /// Reads that a line has switched a machine off or on, which makes it the story of that fault.
+    fn read_power(&mut self, it: Reading<'_>, host: HostId, is_on: bool) {
+        let name = it.topology().name(host).clone();
+        let Some(key) = self.line_on(it, &name) else { return };
+        let fault = if is_on { Fault::StartHost } else { Fault::StopHost };
+        let event = ActivityEvent::Fault(fault(name.clone()));
+        match self.threads.get_mut(&key).filter(|it| it.hosts.is_empty() && it.groups.is_empty()) {
+            Some(thread) => {
+                thread.root = Root::Command(event);
+                thread.fault_at = Some(it.place());
+                thread.version += 1;
             }
-        };
-        let action = match &it.record.payload {
-            Record::Scheduler(..) | Record::Controllers(..) => Action::Leading,
-            _ => Action::Happened(describe(it.record, it.session).event),
-        };
-        let object = ObjectId::new(&program.label(), "", &host).into();
+            None => self.tell_event(it, key, Location::part(&name, Part::Host), event),
+        }
+        self.note_fault(it, key, &name);
+    }
+
+    fn note_fault(&mut self, it: Reading<'_>, key: ThreadKey, host: &SmolStr) {
+        if let Some(thread) = self.threads.get_mut(&key).filter(|it| !it.hosts.contains(host)) {
+            thread.hosts.push(host.clone());
+            self.follow_masters(it, key);
+        }
+    }
+
+    fn tell_event(
+        &mut self,
+        it: Reading<'_>,
+        key: ThreadKey,
+        program: Location,
+        event: ActivityEvent,
+    ) {
+        let Location::Part(host, _) = &program else { return };
+        let object = ObjectId::new(&program.label(), "", host).into();
+        let action = Action::Happened(event);
         self.tell(
             it,
-            thread,
+            Some(key),
             Act::new(actor_at(Some(&program)), program, action, object, it.place()),
         );
     }
 
     /// Returns the latest thread that has just concerned a master.
-    fn fault_of_master(&self, it: Reading<'_>) -> Option<ThreadKey> {
+    pub(super) fn fault_of_master(&self, it: Reading<'_>) -> Option<ThreadKey> {
         let topology = it.topology();
         let is_master =
             |name: &SmolStr| topology.host(name).is_some_and(|it| topology.is_master(it));
@@ -107,17 +124,13 @@ impl Narrator {
 
     /// Returns the thread of the line, run on a machine, after which one of its processes starts
     /// or stops. A fault's own command says that already.
-    fn line_on(&mut self, it: Reading<'_>, host: &SmolStr) -> Option<ThreadKey> {
-        let (key, thread) =
-            self.threads.iter_mut().rev().find(|(_, it)| it.root != Root::Incident)?;
+    fn line_on(&self, it: Reading<'_>, host: &SmolStr) -> Option<ThreadKey> {
+        let (key, thread) = self.threads.iter().rev().find(|(_, it)| it.root != Root::Incident)?;
         let run = it.session.runs().entered_by(*key)?;
         let shell = it.session.cluster().terminal().shell(run.start?.shell)?;
         let is_there = run.line.split_whitespace().any(|word| word == host)
             || shell.remote_prompt().is_some_and(|prompt| prompt.contains(host.as_str()));
-        if !is_there || thread.query.is_some() || it.record.time > thread.begin.time + REACTION {
-            return None;
-        }
-        thread.hosts.extend((!thread.hosts.contains(host)).then(|| host.clone()));
-        Some(*key)
+        let is_recent = it.record.time <= thread.begin.time + REACTION;
+        (is_there && is_recent && thread.query.is_none()).then_some(*key)
     }
 }

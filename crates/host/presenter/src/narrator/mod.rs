@@ -1,9 +1,10 @@
 //! The narrator: reads the records, and follows their causes to say who saw what, and did what.
 //!
 //! Each notable record becomes an `act` in the `thread` of the command or the incident that led to
-//! it. `commands`, `writes`, `kubelets` and `machines` read the records of their kind; `change`
-//! names a write, `causes` finds the watch event behind it, and `census` counts pods. `outline`
-//! chooses a thread's steps, for which `sentences` and `beats` make the words and the motion.
+//! it. `commands`, `writes`, `kubelets`, `machines` and `failover` read the records of their kind;
+//! `change` names a write, `causes` finds the watch event behind it, and `census` counts pods.
+//! `outline` chooses a thread's steps, for which `sentences` and `beats` make the words and the
+//! motion.
 //!
 //! Invariant: it knows kinds of records and of changes, and no command. It reads each record once,
 //! and only up to the moment shown.
@@ -14,6 +15,7 @@ mod causes;
 mod census;
 mod change;
 mod commands;
+mod failover;
 mod kubelets;
 mod machines;
 mod outline;
@@ -33,8 +35,10 @@ use orrery_view::subject::{ObjectId, Subject};
 
 pub(crate) use act::{Act, Action};
 pub(crate) use census::stored;
+pub(crate) use failover::words::outcome as failover_outcome;
 pub(crate) use kubelets::SETTLING;
 pub(crate) use outline::{Outline, STEPS_MAX};
+pub(crate) use phrases::kind_word;
 pub(crate) use sentences::{ended, headline, joined, problem, sentence};
 pub(crate) use thread::{Root, Thread, runs_pods};
 
@@ -63,6 +67,8 @@ pub(crate) struct Narrator {
     objects: BTreeMap<ObjectId, Followed>,
     /// The recent writes, which watch events report.
     writes: BTreeMap<RecordId, KnownWrite>,
+    aftermath: Option<failover::Aftermath>,
+    pending: Option<failover::Pending>,
 }
 
 /// What is known of an object.
@@ -133,6 +139,8 @@ impl Narrator {
             threads: BTreeMap::new(),
             objects: BTreeMap::new(),
             writes: BTreeMap::new(),
+            aftermath: None,
+            pending: None,
         }
     }
 
@@ -165,7 +173,10 @@ impl Narrator {
     fn read_record(&mut self, it: Reading<'_>) {
         match &it.record.payload {
             Record::Command(command) => self.read_command(it, command),
-            Record::Message(message) => self.read_message(it, message),
+            Record::Message(message) => {
+                self.read_failover_message(it, message);
+                self.read_message(it, message);
+            }
             Record::Terminal(record) => self.read_line(it, record),
             Record::Etcd(_, etcd::Record::Written { key, revision, change }) => {
                 self.revision = *revision;
@@ -179,7 +190,8 @@ impl Narrator {
             Record::Kubelet(host, record) => self.read_kubelet(it, *host, record),
             Record::Proxy(host, record) => self.read_proxy(it, *host, record),
             Record::Timer(..) | Record::Apiserver(..) => {}
-            _ => self.read_machine(it),
+            Record::Started(_) | Record::Stopped(_) | Record::Power(..) => self.read_machine(it),
+            _ => self.read_failover(it),
         }
     }
 

@@ -43,6 +43,11 @@ impl<'a> Outline<'a> {
         if has_own || matches!(thread.root, Root::Command(_)) {
             groups.retain(|it| !it.first.object.id.is_system());
         }
+        // A master's taint is news only if it costs pods.
+        if thread.is_of_masters() && !groups.iter().any(|it| it.first.action == Action::Evicted) {
+            groups
+                .retain(|it| !matches!(it.first.action, Action::Tainted(_) | Action::Untainted(_)));
+        }
         let mut scenes: Vec<Scene> = groups.iter().map(|it| scene(it, position)).collect();
         stay_with_first_pod(&groups, &mut scenes, position);
         follow_one_pod(&mut scenes, thread.begin);
@@ -107,6 +112,7 @@ impl<'a> Outline<'a> {
             Action::Refused { .. } | Action::Stalled => {
                 later.program.is_like(&failure.program) && later.workload == failure.workload
             }
+            Action::Failover(_) => later.is_by_user() && !later.is_failure(),
             Action::Unschedulable(_) => matches!(later.action, Action::Scheduled(_)),
             _ => matches!(later.action, Action::Ready | Action::Completed),
         } && (later.object == failure.object || !later.is_about_pod() || !failure.is_by_kubelet()))
@@ -126,12 +132,18 @@ impl<'a> Outline<'a> {
             since = place.time;
             push_in_order(&mut steps, step);
         }
+        for step in &mut steps {
+            if let StepContent::Story(content) = &mut step.content {
+                content.is_of_masters =
+                    self.thread.is_of_masters() && cluster.topology().masters() > 1;
+            }
+        }
         steps
     }
 
     fn prologue(&self, cluster: &Cluster) -> Step {
-        let Thread { begin, query, hosts, .. } = self.thread;
-        let place = query.as_ref().map_or(*begin, |it| it.place);
+        let Thread { begin, query, hosts, fault_at, .. } = self.thread;
+        let place = query.as_ref().map(|it| it.place).or(*fault_at).unwrap_or(*begin);
         let content = StepContent::Story(Box::new(sentences::prologue(self.thread)));
         let mut step = Step::new(instant(cluster, place.time), place.position, content);
         if let Some(query) = query {
@@ -181,8 +193,9 @@ fn scene(group: &Group, position: u64) -> Scene {
     let is_whole = group.run_end.place.position <= position;
     let end = if is_whole { &group.run_end } else { &group.first };
     let mut act = Act { place: end.place, census: end.census.clone(), ..group.first.clone() };
-    if act.is_by_user() && runs_pods(&end.object.id) && !runs_pods(&act.object.id) {
-        // Of all that a line creates, the story goes on with its first workload.
+    // Of all that a line creates, the story goes on with its first workload.
+    let is_workload = act.is_by_user() && runs_pods(&end.object.id) && !runs_pods(&act.object.id);
+    if is_workload || act.failover().is_some() {
         act = end.clone();
     }
     let objects = if is_whole { group.objects.clone() } else { vec![act.object.clone()] };
@@ -253,7 +266,7 @@ fn weight(act: &Act) -> u8 {
         (Action::Created | Action::Deleted, Some(Observation::Count { .. })) => 6,
         (Action::Bound(_) | Action::Evicted | Action::Restarted, _) => 6,
         (Action::Created | Action::Deleted, _) if act.is_about_pod() => 6,
-        (Action::Leading | Action::Happened(_) | Action::Tainted(_), _) => 5,
+        (Action::Failover(_) | Action::Happened(_) | Action::Tainted(_), _) => 5,
         (Action::Created | Action::Deleted | Action::Scaled { .. }, _) => 4,
         (Action::Ready | Action::Completed | Action::Stopped | Action::Endpoints { .. }, _) => 4,
         (Action::Scheduled(_) | Action::Started(_) | Action::Exited, _) => 3,

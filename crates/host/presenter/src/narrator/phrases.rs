@@ -25,7 +25,7 @@ pub(super) fn quoted(text: &str) -> String {
 }
 
 /// Returns a kind as it is written in a sentence.
-pub(super) fn kind_word(kind: &str, lang: Lang) -> &str {
+pub(crate) fn kind_word(kind: &str, lang: Lang) -> &str {
     match (kind, lang) {
         ("Pod", Lang::En) => "pod",
         ("Node", Lang::En) => "node",

@@ -11,6 +11,7 @@ use orrery_view::story::{ActivityEvent, Actor, Census, Deciding, Sentence, Story
 use orrery_view::subject::{Location, Part};
 
 use super::act::{Act, Action, Observation};
+use super::failover::words as failover;
 use super::outline::{Outline, Scene};
 use super::phrases;
 use super::thread::{Root, Thread};
@@ -20,9 +21,13 @@ pub(super) fn step(scene: &Scene, is_replayed: bool) -> StoryStep {
     let act = &scene.act;
     let others = scene.objects.iter().filter(|it| **it != act.object);
     let objects = std::iter::once(&act.object).chain(others).map(|it| it.id.clone());
-    let is_about_object = !matches!(act.action, Action::Leading | Action::Happened(_));
+    let is_about_object = !matches!(act.action, Action::Failover(_) | Action::Happened(_));
     StoryStep {
-        label: in_each(|lang| label(act, lang).into()),
+        label: in_each(|lang| match act.failover() {
+            Some(it) => failover::label(it, lang),
+            None => label(act, lang).into(),
+        }),
+        revision: act.revision,
         text: in_each(|lang| caption(scene, is_replayed, lang)),
         heading: in_each(|lang| heading(scene, is_replayed, lang)),
         note: in_each(|lang| emphasized(&note(scene, is_replayed, lang))),
@@ -54,6 +59,7 @@ pub(super) fn prologue(thread: &Thread) -> StoryStep {
     let note = in_each(|lang| match (&thread.root, &refusal) {
         (Root::Line(program), Some(reason)) => texts::read_refused(program, reason).brief(lang),
         (Root::Line(program), None) if thread.query.is_some() => texts::read(program).brief(lang),
+        (Root::Command(_), _) => thread.losses[lang].clone(),
         _ => String::new(),
     });
     let heading = in_each(|lang| story::event(&event, lang));
@@ -189,12 +195,7 @@ fn without_actor(act: &Act, lang: Lang) -> Option<Sentence> {
     let object = phrases::object(&act.object, lang);
     let message = match (&act.action, &act.program) {
         (Action::Happened(event), _) => return Some(story::event(event, lang)),
-        (Action::Leading, Location::Part(host, Part::Scheduler)) => {
-            texts::leads(&map::SCHEDULER[lang].to_lowercase(), host)
-        }
-        (Action::Leading, Location::Part(host, _)) => {
-            texts::leads(&map::CONTROLLERS[lang].to_lowercase(), host)
-        }
+        (Action::Failover(it), _) => failover::sentence(it, lang),
         (Action::Stalled, Location::Part(_, Part::Scheduler)) => texts::no_scheduler(&object),
         (Action::Stalled, Location::Part(_, Part::Controllers)) => texts::no_controllers(&object),
         (Action::Stalled, Location::Part(node, _)) => texts::no_kubelet(node, &object),
@@ -215,7 +216,7 @@ fn caption(scene: &Scene, is_replayed: bool, lang: Lang) -> Sentence {
     let act = &scene.act;
     let remark = match &act.actor {
         Actor::Client(program) if is_stored_by_user(act) => texts::sent(program).brief(lang),
-        _ => remark(act).map_or_else(String::new, |it| it[lang].to_owned()),
+        _ => remark_in(act, lang),
     };
     joined([ended(whole(scene, is_replayed, true, lang)), emphasized(&remark)])
 }
@@ -240,9 +241,9 @@ fn note(scene: &Scene, is_replayed: bool, lang: Lang) -> String {
         (_, Some([_, note])) => note,
         (None, _) if act.is_by_user() => stored_note(act)[lang].to_owned(),
         (None, _) if has_seen => texts::it_did(&phrases::did(scene, is_replayed, lang)).plain(lang),
-        _ => remark(act).map_or_else(String::new, |it| it[lang].to_owned()),
+        _ => remark_in(act, lang),
     };
-    match scene.total > 1 && !phrases::is_counted(&act.action) {
+    match scene.total > 1 && !phrases::is_counted(&act.action) && act.failover().is_none() {
         true => format!("{note} {}", texts::in_all(scene.total).plain(lang)).trim().to_owned(),
         false => note,
     }
@@ -283,6 +284,12 @@ const fn reason(deciding: Deciding) -> Texts {
 
 fn stored_note(act: &Act) -> Texts {
     if act.is_terminating { texts::MARKED } else { texts::STORED }
+}
+
+fn remark_in(act: &Act, lang: Lang) -> String {
+    let of_failover = act.failover().and_then(|it| failover::remark(it, lang));
+    let remark = of_failover.or_else(|| remark(act).map(Message::from));
+    remark.map_or_else(String::new, |it| it.plain(lang))
 }
 
 /// Returns what a learner should notice about an act.
@@ -349,7 +356,7 @@ fn label(act: &Act, lang: Lang) -> &str {
         Action::Unready | Action::Killed => labels::PROBE,
         Action::Stopping | Action::Stopped => labels::STOP,
         Action::Happened(ActivityEvent::Ended(_)) => labels::STOP,
-        Action::Leading | Action::Happened(_) => labels::LEADER,
+        Action::Happened(_) => labels::FAULT,
         Action::Failed(_) | Action::Stalled => labels::PROBLEM,
         _ => labels::CHANGE,
     };

@@ -6,10 +6,12 @@ use std::collections::BTreeSet;
 use smol_str::SmolStr;
 
 use orrery_sim::Time;
+use orrery_view::Bilingual;
 use orrery_view::story::ActivityEvent;
 use orrery_view::subject::{Location, ObjectId, Subject};
 
 use super::act::{Act, Action, Likeness, Named, Place, Trip};
+use super::failover::Failover;
 
 /// Maximum number of groups in a thread. Acts of any further kind are only counted.
 const GROUPS_MAX: usize = 64;
@@ -82,6 +84,10 @@ pub(crate) struct Thread {
     latest: Option<usize>,
     /// The machines that its faults concern.
     pub hosts: Vec<SmolStr>,
+    /// The moment at which a line has switched a machine off or on.
+    pub fault_at: Option<Place>,
+    /// The sentence on what its fault has taken from the control plane; it may be empty.
+    pub losses: Bilingual,
     /// The line's last read.
     pub query: Option<Query>,
     /// A refusal that counts only if the line fails, because clients expect some.
@@ -110,6 +116,8 @@ impl Thread {
             omitted: 0,
             latest: None,
             hosts: Vec::new(),
+            fault_at: None,
+            losses: [String::new(), String::new()],
             query: None,
             doubtful: None,
             first_pod: None,
@@ -125,11 +133,22 @@ impl Thread {
         Some(&self.groups[self.latest?].last)
     }
 
+    /// Returns the first of each kind of event among the masters.
+    pub(super) fn failovers(&self) -> impl Iterator<Item = &Failover> {
+        self.groups.iter().filter_map(|it| it.first.failover())
+    }
+
+    /// Returns whether the thread is about the masters, and so needs them drawn as machines.
+    pub(crate) fn is_of_masters(&self) -> bool {
+        self.failovers().next().is_some() || !self.losses[0].is_empty()
+    }
+
     /// Returns the latest place at or before a position that is known to belong to the thread;
     /// `None` if nothing worth telling had happened by then.
     pub(super) fn reached_at(&self, position: u64) -> Option<Place> {
         let acts = self.groups.iter().flat_map(|it| [it.first.place, it.last.place]);
-        let begin = matches!(self.root, Root::Command(_)).then_some(self.begin);
+        let begin =
+            matches!(self.root, Root::Command(_)).then_some(self.fault_at.unwrap_or(self.begin));
         // A command takes effect before the next event.
         let is_past = |it: &Place| it.position <= position + u64::from(*it == self.begin);
         acts.chain(begin).filter(is_past).max_by_key(|it| it.record)
@@ -165,6 +184,7 @@ impl Thread {
             return false;
         }
         match act.action {
+            Action::Failover(ref failover) => failover.is_repeatable(),
             // Controllers react while a line is still creating its objects. Its step lasts until
             // the first one that runs pods.
             Action::Created if act.is_by_user() && !runs_pods(&group.run_end.object.id) => true,
@@ -197,7 +217,12 @@ impl Thread {
         if extends_run {
             group.run += 1;
             group.objects.extend((group.objects.len() < LISTED_MAX).then(|| act.object.clone()));
-            group.run_end = act.clone();
+            let earlier = std::mem::replace(&mut group.run_end, act.clone());
+            if let (Action::Failover(all), Some(earlier)) =
+                (&mut group.run_end.action, earlier.failover())
+            {
+                all.include(earlier);
+            }
         }
         group.total += 1;
         group

@@ -93,6 +93,7 @@ impl Narrator {
         };
         let mut act = Act::new(actor, program, action, name, it.place());
         act.trips.push(request.trip(BeatKind::Write, &act.object, &act.action));
+        act.revision = Some(self.revision);
         act.is_terminating = after.is_some_and(|it| it.meta().deletion_timestamp.is_some());
         act.workload = object.map_or(act.workload, |object| workload_of(cluster, object));
         Some((act, object))

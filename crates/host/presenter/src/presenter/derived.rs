@@ -13,6 +13,7 @@ use crate::compare::Comparer;
 use crate::downloads::Consent;
 use crate::editor::{AppliedFiles, Reviewer};
 use crate::inspector::Inspector;
+use crate::masters::MastersState;
 use crate::raft::RaftState;
 use crate::raft::playback::StepPlayback;
 use crate::stepping::Stepping;
@@ -51,6 +52,7 @@ pub(crate) struct Derived {
     pub deferred: Vec<Intent>,
     pub failure: FailureState,
     pub replays: Replays,
+    pub masters: MastersState,
     pub raft: RaftState,
     pub raft_playback: StepPlayback,
 }
@@ -70,7 +72,8 @@ impl Derived {
             self.player.map(|_| Change::Player(None)),
         ];
         let of_tutorial = self.tutorial.into_iter().flat_map(|_| Tutorial::removals());
-        let of_views = self.stored.removals().chain(self.told.removals());
+        let of_views =
+            self.stored.removals().chain(self.told.removals()).chain(self.masters.removals());
         removals.into_iter().flatten().chain(of_tutorial).chain(of_views)
     }
 }

@@ -23,7 +23,7 @@ use crate::network::NetworkState;
 use crate::panel::{application, behavior};
 use crate::playhead::{moves, playhead};
 use crate::stepping::Skip;
-use crate::story::{Interruption, Story, is_story};
+use crate::story::{Interruption, Story};
 use crate::work::Work;
 use crate::{console, player, raft};
 
@@ -162,6 +162,7 @@ impl Presenter {
             Intent::Overview(query) => self.large_map.set_query(context!(self), query),
             Intent::PodCards(is_wanted) => self.pod_cards.is_wanted = is_wanted,
             Intent::PodEnv(is_wanted) => self.pod_cards.wants_env = is_wanted,
+            Intent::Duties(is_wanted) => self.wants_duties = is_wanted,
             Intent::Zoom(target) => self.zoom(target, None),
             Intent::ZoomComponent(component) => self.zoom(None, Some(component)),
             Intent::ReplayWithFix(drafts) => self.replay_with_fix(drafts),
@@ -175,7 +176,7 @@ impl Presenter {
     }
 
     pub(super) fn select(&mut self, subject: Option<Subject>) {
-        if let Some(story) = subject.clone().filter(is_story) {
+        if let Some(story) = subject.clone().filter(Subject::is_story) {
             self.act_in_story(StoryAction::Open(story));
             return self.select(None);
         }
@@ -214,8 +215,21 @@ impl Presenter {
     }
 
     fn act_in_story(&mut self, action: StoryAction) {
-        if let StoryAction::Show { step, beat } = action {
-            return self.walkthrough().show(step, beat);
+        let open = self.derived.walkthrough.story.as_ref();
+        match action {
+            StoryAction::Show { step, beat } => return self.walkthrough().show(step, beat),
+            StoryAction::End if open.is_some_and(|it| it.outer.is_some()) => {
+                return self.walkthrough().leave_story();
+            }
+            StoryAction::Open(subject @ (Subject::Write(_) | Subject::WriteMessages(_))) => {
+                return self.open_write(subject);
+            }
+            StoryAction::HandToRaft => {
+                self.walkthrough().end_story(Interruption::Stay);
+                self.step_size = StepSize::Message;
+                return self.sandbox.prefer_cluster();
+            }
+            _ => {}
         }
         let first_apply = &mut self.derived.walkthrough.first_apply;
         if action == StoryAction::End
@@ -248,6 +262,17 @@ impl Presenter {
         }
     }
 
+    fn open_write(&mut self, subject: Subject) {
+        match Story::open(&self.session, subject, self.work == Work::Play, false) {
+            Some(story) => {
+                self.walkthrough().start_inner_story(story);
+                // Its steps are known, so the page never sees a moment without a story.
+                self.walkthrough().continue_story();
+            }
+            None => self.out.push(Change::Notice(orrery_protocol::host::Notice::NothingAhead)),
+        }
+    }
+
     fn act_in_player(&mut self, action: PlayerAction) {
         match (action, &mut self.documents.loader) {
             (PlayerAction::SetExam(is_on), Some(loader)) => loader.purpose.is_exam = Some(is_on),
@@ -259,6 +284,10 @@ impl Presenter {
     fn act_in_narration(&mut self, action: &PlayerAction) {
         let target = self.derived.player.as_ref().and_then(|player| player.target_of(action));
         match (action, target, &self.documents.loader) {
+            (PlayerAction::Detour, ..) => {
+                self.player().drop_future();
+                self.act_in_narration(&PlayerAction::Leave);
+            }
             (PlayerAction::Leave, ..) => {
                 self.derived.walkthrough.lesson = None;
                 self.player().close();
@@ -277,7 +306,9 @@ impl Presenter {
         let (both, _) = Script::parse(script);
         let Some(player) = &mut self.derived.player else { return };
         player.add_translation(&both);
-        self.derived.walkthrough.lesson = player.outline(&self.session);
+        let outline = player.outline(&self.session);
+        let steps = self.derived.walkthrough.lesson.iter_mut().flatten();
+        steps.zip(outline.into_iter().flatten()).for_each(|(old, new)| old.content = new.content);
     }
 
     /// Replays the branch with a choice, which `drafts` get too. Where a replay cannot work, as in

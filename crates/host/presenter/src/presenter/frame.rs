@@ -124,6 +124,10 @@ impl Presenter {
         if self.work != Work::Idle {
             return None;
         }
+        if self.derived.raft_playback.needs_sentence() {
+            let event = self.step_view().deed;
+            self.derived.raft_playback.fit(event.as_ref(), self.session.cluster());
+        }
         let (due, simulated) =
             self.derived.raft_playback.advance(budget, self.session.cluster())?;
         match due {
@@ -221,6 +225,7 @@ impl Presenter {
             self.derived.stored.update(&self.session, &self.pictures, &self.console, &mut self.out);
         }
         self.emit_step(step.as_ref());
+        self.emit_masters();
         let cx = context!(self);
         let cluster = self.session.cluster();
         if self.is_due(UpdateSlot::Clock) {
@@ -291,6 +296,16 @@ impl Presenter {
                 self.mark_fresh(&mut update);
             }
             self.out.push(Change::Step(update));
+        }
+    }
+
+    fn emit_masters(&mut self) {
+        if self.is_due(UpdateSlot::Masters) {
+            let cx = context!(self);
+            self.derived.masters.emit(cx, self.derived.walkthrough.entry(), &mut self.out);
+            if self.wants_duties {
+                self.derived.masters.emit_duties(cx, &mut self.out);
+            }
         }
     }
 

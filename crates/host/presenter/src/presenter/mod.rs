@@ -62,6 +62,8 @@ pub struct Presenter {
     step_size: StepSize,
     /// Whether the beats of a story run, or only its last frames are shown.
     has_motion: bool,
+    /// Whether Details shows who held the duties of the control plane.
+    wants_duties: bool,
     pub(super) pictures: PictureTracker,
     pod_cards: PodCards,
     component: ComponentZoom,
@@ -104,6 +106,7 @@ impl Presenter {
             speed: Speed::REAL,
             step_size: StepSize::default(),
             has_motion: false,
+            wants_duties: false,
             pictures: PictureTracker::default(),
             pod_cards: PodCards::default(),
             component: ComponentZoom::default(),

@@ -124,7 +124,10 @@ impl Presenter {
             // A session that selects nothing was saved after its narrated lesson was closed.
             Some(player) if player.is_narrated() && is_saved && selected.is_none() => {}
             Some(player) if player.is_narrated() => {
-                let outline = player.outline(&self.session);
+                let mut outline = player.outline(&self.session);
+                self.derived.walkthrough.lesson_entry = outline.as_mut().and_then(|steps| {
+                    crate::story::lesson::add_beats(&self.session, steps, &player.focuses())
+                });
                 let start = outline.as_ref().and_then(|it| Some(it.first()?.seek_target()));
                 self.derived.walkthrough.lesson = outline;
                 self.derived.player = Some(Box::new(player));
@@ -293,6 +296,7 @@ impl Presenter {
         settings.extend(self.raft.is_open.then_some(Intent::Bench(true)));
         settings.extend(self.edited.map(|it| Intent::Check { file: it.name, text: it.text }));
         settings.extend(self.pod_cards.is_wanted.then_some(Intent::PodCards(true)));
+        settings.extend(self.wants_duties.then_some(Intent::Duties(true)));
         settings.extend(self.pod_cards.wants_env.then_some(Intent::PodEnv(true)));
         (changes, settings)
     }

@@ -3,17 +3,22 @@
 use smol_str::{SmolStr, ToSmolStr, format_smolstr};
 
 use orrery_apiserver::Stored;
-use orrery_cluster::Cluster;
+use orrery_cluster::{Cluster, is_high_churn};
 use orrery_etcd::mvcc::Op;
-use orrery_etcd::raft::{Entry, Payload as EntryPayload};
+use orrery_etcd::raft::{Entry, Payload as EntryPayload, RawNode};
 use orrery_etcd::{self as etcd, Proposal};
 use orrery_sim::VecSet;
-use orrery_view::raft::LogCell;
+use orrery_view::geometry::label::short_name;
+use orrery_view::raft::{LogCell, LogColumn};
+use orrery_view::subject::{ObjectId, is_system_namespace};
 
 use crate::names::{id_from_store_key, resource_of};
 
 /// Maximum number of characters in a cell.
 const LABEL_MAX: usize = 10;
+/// Maximum number of a cluster's entries that are read, and of those that are shown by name.
+const FOLDED_MAX: usize = 2000;
+const NAMED_MAX: usize = 4;
 
 /// Returns the index at which the last founder published its name, if every entry before it is
 /// part of the start-up too; otherwise 0.
@@ -43,6 +48,67 @@ pub(crate) fn written_key(entry: &Entry<Proposal<Stored>>) -> Option<&str> {
         Op::Delete { range, .. } => Some(&range.start),
         _ => None,
     }
+}
+
+/// Returns whether an entry is the cluster's own housekeeping: a Lease's renewal, an Event, a write
+/// in a system namespace, a compaction, or one of etcd's own leases.
+pub(crate) fn is_routine(entry: &Entry<Proposal<Stored>>) -> bool {
+    let EntryPayload::Data(proposal) = &entry.payload else { return false };
+    match proposal.command() {
+        etcd::Command::Txn(_) => written_key(entry).is_none_or(|key| {
+            let is_system = key.rsplit('/').nth(1).is_some_and(is_system_namespace);
+            is_high_churn(key) || is_system || key == "compact_rev_key"
+        }),
+        etcd::Command::Compact(_)
+        | etcd::Command::LeaseGrant { .. }
+        | etcd::Command::LeaseRevoke { .. } => true,
+        _ => false,
+    }
+}
+
+/// Returns the object that an entry writes.
+pub(crate) fn written_object(entry: &Entry<Proposal<Stored>>) -> Option<ObjectId> {
+    let key = written_key(entry)?;
+    id_from_store_key(key).or_else(|| {
+        let mut parts = key.strip_prefix(orrery_apiserver::PREFIX)?.rsplit('/');
+        // A custom resource's key begins with its group and its plural.
+        Some(ObjectId::new(parts.clone().nth_back(1)?, "", parts.next()?))
+    })
+}
+
+/// Returns the last columns of a cluster's log, in which routine entries are folded.
+pub(crate) fn columns(node: &RawNode<Proposal<Stored>>) -> Vec<LogColumn> {
+    let mut columns: Vec<LogColumn> = Vec::new();
+    let mut named = 0;
+    for entry in (1..=node.last_index()).rev().take(FOLDED_MAX).map_while(|index| node.entry(index))
+    {
+        let is_routine = is_routine(entry);
+        named += usize::from(!is_routine);
+        match columns.last_mut().filter(|it| it.is_routine && is_routine) {
+            _ if named > NAMED_MAX => break,
+            Some(run) => run.first = entry.index,
+            None => columns.push(LogColumn { first: entry.index, last: entry.index, is_routine }),
+        }
+    }
+    columns.reverse();
+    columns
+}
+
+/// Returns the cell of the column whose first entry this is.
+pub(crate) fn column_cell(
+    entry: &Entry<Proposal<Stored>>,
+    column: LogColumn,
+    revision: Option<u64>,
+) -> LogCell {
+    let cell = cell(entry, revision);
+    if column.is_routine {
+        let tells =
+            format_smolstr!("{}–{}: leases, events, system objects", column.first, column.last);
+        return LogCell { label: SmolStr::default(), tells, ..cell };
+    }
+    let name = written_object(entry)
+        .map(|it| format_smolstr!("{}\n{}", cell.label, short_name(&it.name, LABEL_MAX)));
+    LogCell { label: name.unwrap_or_else(|| cell.label.clone()), ..cell }
 }
 
 /// Returns the label of an entry's cell.

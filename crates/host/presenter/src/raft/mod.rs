@@ -26,8 +26,8 @@ use orrery_sim::{Duration, HostId, VecMap, VecSet};
 use orrery_timeline::Moment;
 use orrery_view::clock::StepSize;
 use orrery_view::raft::{
-    CLIENT, Cables, FollowerProgress, LogCell, LogEdges, RaftMember, RaftMessage, RaftView,
-    SafetyInvariant, SandboxMembers, Timing,
+    CLIENT, Cables, FollowerProgress, LogCell, LogColumn, LogEdges, RaftMember, RaftMessage,
+    RaftView, SafetyInvariant, SandboxMembers, Timing,
 };
 
 use crate::context::Context;
@@ -91,6 +91,8 @@ pub(crate) struct RaftState {
     animations: RaftAnimations,
     /// Cached log cells, by member index.
     cells: VecMap<u8, (CellsKey, Arc<[LogCell]>)>,
+    /// The columns of a cluster's log, and the last entry from which they were read.
+    columns: (EntryId, Vec<LogColumn>),
     violated: VecSet<SafetyInvariant>,
 }
 
@@ -104,7 +106,10 @@ impl RaftState {
         let views = cluster.raft_views();
         let leader = leader(cluster);
         let last = views.iter().map(|view| view.last().index).max().unwrap_or(0);
-        let window = (last.saturating_sub(WINDOW - 1).max(1), last);
+        self.fold(cluster, leader);
+        let first =
+            self.columns.1.first().map_or(last.saturating_sub(WINDOW - 1).max(1), |it| it.first);
+        let window = (first, last);
         let members = 0..member_slots(cluster);
         let members: Vec<_> = members.map(|at| self.member(cluster, at, leader, window)).collect();
         let messages = match running {
@@ -139,6 +144,20 @@ impl RaftState {
             writes: writes::list(cluster),
             shows_repeats: settings.shows_repeats,
             said: self.etcd_log.update(session),
+            columns: self.columns.1.clone(),
+        }
+    }
+
+    /// Folds the routine entries of a Kubernetes cluster's log: the leader's, or else the longest.
+    fn fold(&mut self, cluster: &Cluster, leader: Option<&Member<Stored>>) {
+        let longest = || running_members(cluster).max_by_key(|it| it.node().last_index());
+        let member = leader.or_else(longest).filter(|_| cluster.config().style != Style::Etcd);
+        let Some(node) = member.map(Member::node) else { return };
+        let index = node.last_index();
+        let last = EntryId { term: node.term_at(index).unwrap_or(0), index };
+        if self.columns.0 != last {
+            self.columns = (last, log::columns(node));
+            self.cells = VecMap::new();
         }
     }
 
@@ -172,6 +191,23 @@ impl RaftState {
         self.violated.extend(found.into_iter().map(|violation| indicator_of(violation.rule)));
     }
 
+    /// Returns the cells of a log with these entries, which have produced these revisions.
+    fn cells<'a>(
+        &self,
+        window: (u64, u64),
+        entry: &dyn Fn(u64) -> Option<&'a orrery_etcd::raft::Entry<Proposal<Stored>>>,
+        revision: &dyn Fn(u64) -> Option<u64>,
+    ) -> Arc<[LogCell]> {
+        let of_column =
+            |it: &LogColumn| Some(log::column_cell(entry(it.first)?, *it, revision(it.first)));
+        match &self.columns.1[..] {
+            [] => (window.0..=window.1)
+                .filter_map(|it| Some(cell(entry(it)?, revision(it))))
+                .collect(),
+            columns => columns.iter().filter_map(of_column).collect(),
+        }
+    }
+
     fn member(
         &mut self,
         cluster: &Cluster,
@@ -181,7 +217,13 @@ impl RaftState {
     ) -> RaftMember {
         let name = cluster.topology().name(cluster.topology().master(at)).clone();
         let Some(member) = cluster.etcd(at) else {
-            return stopped_member(cluster, at, leader, name, window);
+            let cells = cluster
+                .etcd_disk(at)
+                .map(|disk| self.cells(window, &|it| disk.storage().entry(it), &|_| None));
+            return RaftMember {
+                cells: cells.unwrap_or_default(),
+                ..stopped_member(cluster, at, leader, name)
+            };
         };
         let node = member.node();
         let is_campaigning = matches!(node.role(), Role::Candidate | Role::PreCandidate);
@@ -197,8 +239,8 @@ impl RaftState {
             term: node.term_at(node.last_index()).unwrap_or(0),
             index: node.last_index(),
         };
-        let cell = |entry| cell(entry, member.revision_of(entry.index));
-        let read = || node.entries(window.0, window.1 + 1).map(cell).collect();
+        let read =
+            || self.cells(window, &|index| node.entry(index), &|index| member.revision_of(index));
         let key = (window, last, member.state().applied, member.revision_of(window.0));
         let known = self.cells.get(&at).filter(|(known, _)| *known == key);
         let cells: Arc<[LogCell]> = known.map_or_else(read, |(_, cells)| cells.clone());
@@ -360,13 +402,12 @@ pub(crate) fn name_of(cluster: &Cluster, id: u64) -> SmolStr {
     at.map_or_else(|| format_smolstr!("{id:x}"), name)
 }
 
-/// Returns the view of a stopped member, from its stored state.
+/// Returns the view of a stopped member, from its stored state, but without its cells.
 fn stopped_member(
     cluster: &Cluster,
     at: u8,
     leader: Option<&Member<Stored>>,
     name: SmolStr,
-    window: (u64, u64),
 ) -> RaftMember {
     let id = cluster.etcd_disk(at).map_or(0, Disk::id);
     // A wiped disk has no member ID, so its member is recognized by its machine.
@@ -380,7 +421,6 @@ fn stopped_member(
     let storage = cluster.etcd_disk(at).map(Disk::storage);
     let last = storage.map_or(0, |storage| storage.last_index());
     let commit = storage.map_or(0, |storage| storage.hard_state().commit);
-    let entries = storage.into_iter().flat_map(|storage| storage.range(window.0..window.1 + 1));
     RaftMember {
         name,
         runs: false,
@@ -395,7 +435,7 @@ fn stopped_member(
         busy: (false, false),
         log: LogEdges { last, durable: last, committed: commit, applied: commit },
         known: None,
-        cells: entries.map(|entry| cell(entry, None)).collect(),
+        cells: Arc::default(),
     }
 }
 

@@ -3,15 +3,20 @@
 //! Invariant: it stops at the same positions as the Next button.
 
 use orrery_cluster::Cluster;
+use orrery_i18n::{Lang, story};
 use orrery_sim::Duration;
 use orrery_ui_model::intent::Intent;
+use orrery_view::story::{ActivityEvent, WriteStage, plain};
 
 use crate::work::Work;
 
-/// How long a step is shown at normal speed.
-const STEP_DURATION: Duration = Duration::from_millis(1200);
-/// How long the step is shown in which a member wins an election.
-const WIN_DURATION: Duration = Duration::from_millis(4800);
+/// The time in which a reader finds the sentence, and the time for each of its words.
+const GLANCE: Duration = Duration::from_millis(600);
+const WORD: Duration = Duration::from_millis(220);
+/// The further time for which playback rests on a won election, or on a commit.
+const REST: Duration = Duration::from_millis(2500);
+/// How long the caption of a command is shown.
+const COMMAND_DURATION: Duration = Duration::from_millis(1600);
 
 #[derive(Default)]
 pub(crate) struct StepPlayback {
@@ -21,8 +26,10 @@ pub(crate) struct StepPlayback {
     from: Option<u64>,
     /// How long the present caption stays when playback starts.
     delay: Duration,
-    /// The leader's term in the last frame.
-    leader_term: Option<u64>,
+    /// Whether `remaining` has been fitted to the present step's sentence.
+    is_fitted: bool,
+    /// The leader's term and commit index before the present step.
+    leader: Option<(u64, u64)>,
 }
 
 /// What playback asks for next.
@@ -47,8 +54,8 @@ impl StepPlayback {
             | Intent::Seek(_)
             | Intent::Branch(_) => *self = Self::default(),
             _ if intent.is_command() => {
-                let remaining = self.remaining.and(Some(STEP_DURATION));
-                *self = Self { remaining, delay: STEP_DURATION, ..Self::default() };
+                let remaining = self.remaining.and(Some(COMMAND_DURATION));
+                *self = Self { remaining, delay: COMMAND_DURATION, ..Self::default() };
             }
             _ => {}
         }
@@ -65,19 +72,32 @@ impl StepPlayback {
         }
     }
 
+    /// Returns whether a step has been taken whose sentence [`Self::fit`] has yet to get.
+    pub(crate) const fn needs_sentence(&self) -> bool {
+        self.from.is_some() && !self.is_fitted
+    }
+
+    /// Gives the present step the time that its sentence takes to read.
+    pub(crate) fn fit(&mut self, event: Option<&ActivityEvent>, cluster: &Cluster) {
+        let words =
+            event.map_or(0, |it| plain(&story::event(it, Lang::En)).split_whitespace().count());
+        let leader = leader_state(cluster);
+        let has_won = leader.map(|it| it.0) > self.leader.map(|it| it.0);
+        // A cluster's own entries are committed several times a second.
+        let is_users = matches!(event, Some(ActivityEvent::Explained(Some(WriteStage::Commit), _)));
+        let rest = if has_won || is_users && leader > self.leader { REST } else { Duration::ZERO };
+        self.remaining = self.remaining.and(Some(GLANCE + WORD * words as u32 + rest));
+        self.is_fitted = true;
+    }
+
     /// Spends up to `budget` on the cluster's last step. Returns what is due, and the time spent.
     pub(crate) fn advance(
         &mut self,
         budget: Duration,
         cluster: &Cluster,
     ) -> Option<(Due, Duration)> {
-        let mut remaining = self.remaining?;
+        let remaining = self.remaining?;
         let position = cluster.moment().position;
-        let leader_term = super::leader(cluster).map(|it| it.node().term());
-        if self.from.is_some() && leader_term > self.leader_term {
-            remaining = WIN_DURATION;
-        }
-        self.leader_term = leader_term;
         if self.from == Some(position) {
             *self = Self::default();
             return Some((Due::End, Duration::ZERO));
@@ -86,8 +106,13 @@ impl StepPlayback {
             self.remaining = Some(remaining - budget);
             return Some((Due::Wait, budget));
         }
-        self.remaining = Some(STEP_DURATION);
         self.from = Some(position);
+        self.is_fitted = false;
+        self.leader = leader_state(cluster);
         Some((Due::Step, remaining))
     }
+}
+
+fn leader_state(cluster: &Cluster) -> Option<(u64, u64)> {
+    super::leader(cluster).map(|it| (it.node().term(), it.node().commit_index()))
 }

@@ -84,6 +84,12 @@ impl Sandbox {
         std::mem::take(&mut self.cluster_played) && is_sandbox(displayed)
     }
 
+    /// Makes the view open on the user's cluster next.
+    pub(crate) const fn prefer_cluster(&mut self) {
+        self.resumes = false;
+        self.prefers_cluster = true;
+    }
+
     /// Returns whether the view returns to stashed members when it opens.
     pub(crate) fn resumes(&self, displayed: &Session) -> bool {
         self.resumes && self.stashed_members(displayed).is_some()

@@ -131,7 +131,13 @@ impl Latest {
         let is_outcome = |it: &&Beat| {
             matches!(
                 it.kind,
-                BeatKind::Write | BeatKind::Refused | BeatKind::Missed | BeatKind::Call
+                BeatKind::Write
+                    | BeatKind::Refused
+                    | BeatKind::Missed
+                    | BeatKind::Call
+                    | BeatKind::Stuck
+                    | BeatKind::Connect
+                    | BeatKind::Lease
             )
         };
         let Narration { steps, key, .. } = &*self.narration;

@@ -13,6 +13,7 @@ use super::{handle_event, hops, replication, source_lines};
 use crate::command_events::command_event;
 use crate::names::{id_of, instant};
 use crate::narrator::{self, Action, Narrator, Outline, Root, SETTLING, STEPS_MAX, Thread};
+use crate::records;
 
 /// Maximum number of events in one slice, and in all.
 const SLICE: u64 = 256;
@@ -20,7 +21,7 @@ const EVENTS_MAX: u64 = 250_000;
 /// The number of events after which the narrator reads. Pods come and go between its readings.
 const STRIDE: u64 = 4;
 /// How long a story waits for its next act: after a failure, for anything that is under way, and
-/// for the pods of a tainted node to be evicted.
+/// for the pods of a tainted node to be evicted, or a kubelet to leave a broken API server.
 const RECOVERY_WAIT: Duration = Duration::from_secs(20);
 const PROGRESS_WAIT: Duration = Duration::from_secs(70);
 const EVICTION_WAIT: Duration = Duration::from_secs(310);
@@ -118,8 +119,10 @@ impl Lookahead {
         let is_tainted = has(|it| matches!(it, Action::Tainted(it) if it.ends_with("NoExecute")));
         let run = self.session.cluster().terminal().runs().entered_by(thread.begin.record);
         let is_running = run.is_some_and(|it| it.ended_by.is_none());
+        let has_stranded =
+            self.narrator.as_ref().is_some_and(|it| it.has_stranded(thread.begin.record));
         match thread.latest() {
-            _ if is_tainted && !has(|it| *it == Action::Evicted) => EVICTION_WAIT,
+            _ if has_stranded || is_tainted && !has(|it| *it == Action::Evicted) => EVICTION_WAIT,
             Some(act) if act.is_failure() && act.is_by_kubelet() && !is_tainted => RECOVERY_WAIT,
             _ if is_running || thread.has_pods_in_transit() || !thread.hosts.is_empty() => {
                 PROGRESS_WAIT
@@ -154,11 +157,28 @@ impl Lookahead {
             steps.extend(more);
             steps.shared_sort_by_key(|step| step.position);
         }
-        let epilogue = outline.epilogue(cluster, &steps);
         let shown = steps.last().map_or(0, |step| step.position);
+        let epilogue = match steps.first().and_then(Step::story) {
+            Some(first) if first.is_of_masters && thread.root != Root::Incident => {
+                Some(self.users_step(&thread, shown))
+            }
+            _ => outline.epilogue(cluster, &steps),
+        };
         let problem = self.problem(&outline, shown);
         steps.extend(problem.or(epilogue));
         steps
+    }
+
+    /// Returns the last step of a failover, a second after the one at `shown`.
+    fn users_step(&self, thread: &Thread, shown: u64) -> Step {
+        let mut copy = self.session.clone();
+        copy.seek_position(shown);
+        let until = copy.cluster().now() + Duration::from_secs(1);
+        while copy.cluster().now() < until && handle_event(&mut copy) {}
+        let end = copy.cluster();
+        let begin = records::cluster_at(&copy, thread.begin.position);
+        let content = StepContent::Story(Box::new(narrator::failover_outcome(&begin, end)));
+        Step::new(instant(end, end.now()), end.moment().position, content)
     }
 
     /// Returns the one step of a command of which the narrator has nothing to say.

@@ -3,16 +3,19 @@
 //! `live` tells what has just happened while time runs on. To step through a story, `lookahead`
 //! lets the narrator read a copy of the session to the story's end, and adds the `hops` of the
 //! command's own requests and its `replication` in etcd. `first` decides which Apply plays unasked.
+//! `write` follows one stored step into the members' logs, and `lesson` gives a lesson its beats.
 //!
 //! Invariant: the session itself runs no further than the steps that were shown, and a story adds
 //! neither a command nor a branch.
 
 mod first;
 mod hops;
+pub(crate) mod lesson;
 pub(crate) mod live;
 mod lookahead;
 mod replication;
 mod source_lines;
+mod write;
 
 use std::sync::Arc;
 
@@ -23,11 +26,15 @@ use orrery_ui_model::shells::ShellInput;
 use orrery_view::clock::{SeekTo, StepSize};
 use orrery_view::story::StoryView;
 use orrery_view::subject::Subject;
+use orrery_view::walkthrough::Step;
 
 pub(crate) use first::FirstApply;
 use lookahead::Lookahead;
+use write::Trace;
 
-/// The open story of a command or an incident.
+use crate::masters::entry::Followed;
+
+/// The open story of a command, an incident or a write.
 pub(crate) struct Story {
     pub subject: Subject,
     /// Whether an Apply started it unasked.
@@ -37,8 +44,18 @@ pub(crate) struct Story {
     pub opened_at: Option<u64>,
     /// The record from which the narrator has read it.
     pub first_record: RecordId,
-    lookahead: Option<Box<Lookahead>>,
+    /// The entry that a write's story follows.
+    pub entry: Option<Followed>,
+    /// The story, and the step of it, from which a write's story was opened.
+    pub outer: Option<(Box<Story>, usize)>,
+    source: Option<Source>,
     view: Option<Arc<StoryView>>,
+}
+
+/// Where the steps come from, until they are shown.
+enum Source {
+    Lookahead(Box<Lookahead>),
+    Known(Vec<Step>),
 }
 
 /// How a story ends.
@@ -58,7 +75,20 @@ impl Story {
         was_playing: bool,
         hides_causes: bool,
     ) -> Option<Self> {
-        let lookahead = Lookahead::new(session, &subject, hides_causes)?;
+        let (source, entry) = match subject {
+            Subject::Write(revision) | Subject::WriteMessages(revision) => {
+                let trace = Trace::of(session, revision)?;
+                let is_staged = matches!(subject, Subject::Write(_));
+                (
+                    Source::Known(if is_staged { trace.stages() } else { trace.messages() }),
+                    Some(trace.entry),
+                )
+            }
+            _ => (
+                Source::Lookahead(Box::new(Lookahead::new(session, &subject, hides_causes)?)),
+                None,
+            ),
+        };
         let is_in_past = !session.is_at_head() && !session.is_seeking();
         Some(Self {
             subject,
@@ -66,7 +96,9 @@ impl Story {
             was_playing,
             opened_at: is_in_past.then(|| session.cluster().moment().position),
             first_record: RecordId::NONE,
-            lookahead: Some(Box::new(lookahead)),
+            entry,
+            outer: None,
+            source: Some(source),
             view: None,
         })
     }
@@ -83,21 +115,22 @@ impl Story {
 
     /// Works on the steps for one slice, and returns whether that work is done.
     pub(crate) fn look_ahead(&mut self) -> Option<bool> {
-        if !self.lookahead.as_mut()?.run_slice() {
+        if let Source::Lookahead(lookahead) = self.source.as_mut()?
+            && !lookahead.run_slice()
+        {
             return Some(false);
         }
-        let lookahead = self.lookahead.take()?;
-        self.first_record = lookahead.first_record();
-        let is_wanted = !self.is_first || lookahead.has_made_pod();
-        let steps = if is_wanted { lookahead.into_steps() } else { Vec::new() };
+        let steps = match self.source.take()? {
+            Source::Known(steps) => steps,
+            Source::Lookahead(lookahead) => {
+                self.first_record = lookahead.first_record();
+                let is_wanted = !self.is_first || lookahead.has_made_pod();
+                if is_wanted { lookahead.into_steps() } else { Vec::new() }
+            }
+        };
         self.view = Some(Arc::new(StoryView { subject: self.subject.clone(), steps }));
         Some(true)
     }
-}
-
-/// Returns whether a subject is the story of a command or an incident.
-pub(crate) const fn is_story(subject: &Subject) -> bool {
-    matches!(subject, Subject::Command(_) | Subject::Incident(_))
 }
 
 /// Returns how an intent ends an open story, if it does.
@@ -120,7 +153,7 @@ pub(crate) fn interruption(intent: &Intent) -> Option<Interruption> {
         Intent::Select(Some(subject)) => {
             let is_on_map =
                 matches!(subject, Subject::Object(_) | Subject::Place(_) | Subject::Message(_));
-            !is_on_map && !is_story(subject)
+            !is_on_map && !subject.is_story()
         }
         Intent::Seek(to) => !matches!(to, SeekTo::Step(_)),
         Intent::Step { grain, .. } | Intent::SetGrain(grain) => *grain != StepSize::Walkthrough,

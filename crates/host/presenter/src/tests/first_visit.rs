@@ -38,7 +38,7 @@ fn the_ticks_before_an_election_are_one_step() {
     page.send(Intent::Raft(RaftAction::Member("m3".into(), MemberAction::Crash)));
     let captions = page.step_until("m1 wins term 3 with 2 of 3 votes");
     assert!(
-        captions[0].contains("Election timers") && captions[1].contains("PreVote"),
+        captions[0].contains("election timers run down") && captions[1].contains("PreVote"),
         "{captions:#?}"
     );
 }

@@ -13,6 +13,8 @@ mod first_visit;
 mod focus;
 mod hints;
 mod large;
+mod masters;
+mod masters_truth;
 mod narrator;
 mod network;
 mod page;

@@ -13,6 +13,8 @@ const DELETE: &str = "kubectl delete $(kubectl get pods -o name | head -1)";
 const UPDATE: &str = "kubectl set image deployment/web nginx=nginx:1.28";
 const BOX: &str = "kubectl run box --image=busybox -- sleep 1000";
 
+const HANGING: &str = "kubectl --server=https://192.168.1.13:6443 create ns late";
+
 const METRICS: &str = "minikube addons enable metrics-server";
 const REQUESTS: &str = "kubectl set resources deployment web --requests=cpu=1m";
 
@@ -120,7 +122,26 @@ const CASES: &[(&str, &[&str], u64)] = &[
     ("no scheduler", &["stop scheduler", WEB], 5),
     ("no controller manager", &["stop controllers", WEB], 5),
     ("a lost master", &[WEB, "stop master-1"], 25),
+    (
+        "a lost leader, with users",
+        &[WEB, EXPOSE, "traffic start web", "virsh destroy master-3"],
+        25,
+    ),
+    ("a stopped etcd member", &[WEB, "stop etcd"], 25),
+    ("a master that is cut off", &[WEB, "isolate master-3"], 25),
+    ("a transfer of leadership", &["etcdctl move-leader 1", "incident"], 0),
     ("two lost masters", &[WEB, "stop master-1", "stop master-2"], 8),
+    ("a request that hangs", &[WEB, "stop master-1", "stop master-2", HANGING], 70),
+    (
+        "a request without a server",
+        &[WEB, "stop master-1", "stop master-2", "kubectl create ns a"],
+        5,
+    ),
+    (
+        "a majority that returns",
+        &[WEB, "stop master-1", "stop master-2", "virsh start master-2"],
+        60,
+    ),
     ("a read", &[WEB, "kubectl get pods"], 1),
     ("a line without a request", &["echo hello"], 1),
     ("a request between pods", &[WEB, EXPOSE, BOX, "kubectl exec box -- wget -qO- web"], 2),
@@ -137,6 +158,8 @@ fn perform(page: &mut Page, line: &str) {
     let faults = match line.split_once(' ').unwrap_or((line, "")) {
         ("stop", "scheduler") => on_every_master(Part::Scheduler).map(Fault::StopPart).into(),
         ("stop", "controllers") => on_every_master(Part::Controllers).map(Fault::StopPart).into(),
+        ("stop", "etcd") => vec![Fault::StopPart(Location::part("master-2", Part::Etcd))],
+        ("isolate", host) => vec![Fault::Isolate(host.into())],
         ("stop", host) => vec![Fault::StopHost(host.into())],
         ("start", host) => vec![Fault::StartHost(host.into())],
         ("wait", seconds) => return page.play(seconds.parse().unwrap()),

@@ -67,7 +67,7 @@ fn the_heartbeats_before_a_timeout_are_one_step_unless_all_are_wanted() {
         split(&mut page);
         let captions = page.step_until("timer runs out");
         assert_eq!(rounds(&captions), 1, "{captions:#?}");
-        assert!(captions.iter().any(|it| it.starts_with("This step folds")), "{captions:#?}");
+        assert!(captions.iter().any(|it| it.starts_with("The next heartbeats")), "{captions:#?}");
         for caption in captions.iter().rev().skip(1) {
             page.perform(Intent::Step { grain: StepSize::Message, back: true });
             assert_eq!(page.caption(), *caption);
@@ -90,7 +90,7 @@ fn watch(page: &mut Page, seconds: u64) -> Vec<String> {
 }
 
 #[test]
-fn play_shows_each_step_of_an_election_for_about_a_second() {
+fn play_gives_each_sentence_its_time_to_read_and_rests_on_an_election() {
     let [mut played, mut stepped] = [sandbox(1, 3), sandbox(1, 3)];
     for page in [&mut played, &mut stepped] {
         page.perform(Intent::Raft(RaftAction::Member("m3".into(), MemberAction::Crash)));
@@ -98,11 +98,24 @@ fn play_shows_each_step_of_an_election_for_about_a_second() {
     played.send(Intent::PlayBySteps(true));
     played.send(Intent::Play);
     assert!(watch(&mut played, 1).is_empty() && played.caption().starts_with("You crashed"));
-    let captions = watch(&mut played, 30);
-    // The win takes the time of four steps.
-    assert!(played.clock.playing && captions.len() == 22, "{captions:#?}");
-    assert!(captions.iter().any(|it| it.contains("wins term 3")), "{captions:#?}");
-    for caption in captions {
+    let mut shown: Vec<(String, f64)> = Vec::new();
+    for _ in 0..600 {
+        let position = played.clock.position;
+        played.host.run(Duration::from_millis(100));
+        played.work();
+        shown.extend((played.clock.position != position).then(|| (played.caption(), 0.0)));
+        shown.last_mut().into_iter().for_each(|it| it.1 += 0.1);
+    }
+    assert!(
+        played.clock.playing && shown.iter().any(|it| it.0.contains("wins term 3")),
+        "{shown:#?}"
+    );
+    for (caption, seconds) in &shown[..shown.len() - 1] {
+        let spare = seconds - caption.split_whitespace().count() as f64 * 0.22;
+        let expected = if caption.contains("wins term") { 3.1 } else { 0.6 };
+        assert!((spare - expected).abs() < 0.15, "{seconds} s for {caption}");
+    }
+    for (caption, _) in shown {
         assert_eq!(caption, stepped.next_step());
     }
     let before = played.clock.time;

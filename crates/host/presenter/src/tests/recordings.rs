@@ -27,7 +27,12 @@ fn shown<H>(page: &Page<H>) -> Views {
         // The engine counts the ready pods at the end of a branch only once it has been there.
         if let Change::Lanes(lanes) = &mut change {
             let end = lanes.end;
-            Arc::make_mut(lanes).ready.retain(|point| point.at < end);
+            let lanes = Arc::make_mut(lanes);
+            lanes.ready.retain(|point| point.at < end);
+            // Likewise the requests that lie ahead.
+            let passed = page.clock.time.saturating_sub(lanes.requests.start);
+            let periods = passed.as_millis().checked_div(lanes.requests.period.as_millis());
+            lanes.requests.counts.truncate(periods.unwrap_or(0) as usize);
         }
         views.apply(change);
     }

@@ -90,7 +90,7 @@ fn a_lost_message_is_named_and_unlisted_timers_are_counted() {
     let mut page = Page::in_raft(Config::etcd(1, 7, 2));
     let leader = page.raft.leader().unwrap().name.clone();
     page.send(Intent::Raft(RaftAction::Member(leader, MemberAction::Crash)));
-    assert!(page.next_step().ends_with("and 2 more."), "{}", page.caption());
+    assert!(page.next_step().ends_with("and 4 more."), "{}", page.caption());
 
     let mut page = Page::in_raft(Config::etcd(1, 3, 6));
     page.next_step();

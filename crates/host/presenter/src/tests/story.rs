@@ -275,3 +275,17 @@ fn the_sentence_on_the_state_counts_the_ready_pods() {
         );
     }
 }
+
+#[test]
+fn a_stored_link_to_a_write_opens_inside_etcd() {
+    for (name, first) in [("write", "The API server on"), ("write-messages", "The request of")] {
+        let path = orrery_testkit::recordings("stored").join(format!("0.10.1/{name}.link"));
+        let page = Page::opened(std::fs::read_to_string(path).unwrap().trim());
+        let entry = page.masters.as_ref().and_then(|it| it.entry.as_ref()).unwrap();
+        assert_eq!(entry.name, "storefront");
+        let text = orrery_view::story::plain(
+            &page.story.as_ref().unwrap().steps[0].story().unwrap().text[0],
+        );
+        assert!(text.starts_with(first), "{text}");
+    }
+}

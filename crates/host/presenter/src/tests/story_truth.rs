@@ -5,19 +5,50 @@ use crate::names::address_location;
 use crate::narrator::{STEPS_MAX, stored};
 use orrery_api::types::Pod;
 use orrery_cluster::{PayloadSummary, Record};
+use orrery_etcd::raft::MessageType;
 use orrery_sim::RecordId;
 use orrery_view::beat::{Beat, BeatKind};
 use orrery_view::caption::CaptionKind;
 use orrery_view::story::StoryAction;
 
 /// Checks that a beat is the record that it names.
-fn check_beat(page: &Page, beat: &Beat) {
+pub(super) fn check_beat(page: &Page, beat: &Beat) {
     let session = &page.host.session;
     let record = session.timeline().get(RecordId(beat.record)).expect("the beat has a record");
     let at = |address| address_location(address, session.cluster().topology());
     let is_server =
         |address| matches!(at(address), Location::Balancer | Location::Part(_, Part::Apiserver));
+    let goes = |it: &orrery_cluster::Summary, from: &Location, to: &Location| {
+        at(it.from) == *from && at(it.to) == *to
+    };
+    let is_outward = |it| beat.peers.iter().any(|peer| goes(it, &beat.program, peer));
+    let is_inward = |it| beat.peers.iter().any(|peer| goes(it, peer, &beat.program));
+    let is_raft = |it: &orrery_cluster::Summary, wanted| match it.said {
+        PayloadSummary::Raft { kind, .. } => kind == wanted,
+        _ => false,
+    };
     let holds = match (beat.kind, &record.payload) {
+        (BeatKind::Vote, Record::Message(it)) => {
+            is_raft(it, MessageType::MsgVote) && is_outward(it)
+        }
+        (BeatKind::Ballot, Record::Message(it)) => {
+            is_raft(it, MessageType::MsgVoteResp) && is_inward(it)
+        }
+        (BeatKind::Confirm, Record::Message(it)) => {
+            is_raft(it, MessageType::MsgAppResp) && is_inward(it)
+        }
+        (
+            BeatKind::Entry | BeatKind::Commit | BeatKind::Connect | BeatKind::Stuck,
+            Record::Message(it),
+        ) => is_outward(it),
+        (BeatKind::Watch, Record::Message(it)) if beat.row.is_none() => {
+            matches!(it.said, PayloadSummary::Events(..)) && is_inward(it)
+        }
+        (BeatKind::Check, Record::LoadBalancer(it)) => beat.peers == [at(it.backend)],
+        (BeatKind::Lease, _) => {
+            crate::records::written_key(record).is_some_and(|it| it.contains("/leases/"))
+        }
+        (BeatKind::Refused, Record::Broken { end, .. }) => at(*end) == beat.program,
         (BeatKind::Write | BeatKind::Refused | BeatKind::Request, Record::Message(it)) => {
             matches!(it.said, PayloadSummary::Request(_))
                 && at(it.from) == beat.program
@@ -29,7 +60,7 @@ fn check_beat(page: &Page, beat: &Beat) {
                 && at(it.to) == beat.program
                 && is_server(it.from)
         }
-        (BeatKind::Reply, Record::Message(it)) => at(it.to) == beat.program,
+        (BeatKind::Reply | BeatKind::Timeout, Record::Message(it)) => at(it.to) == beat.program,
         (BeatKind::Call, Record::Kubelet(_, it)) => {
             Location::part(it.node(), Part::Kubelet) == beat.program
         }

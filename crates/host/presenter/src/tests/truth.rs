@@ -38,7 +38,12 @@ const CLAIMS: [Claim; 18] = [
     ("stopped counting", |_, m, _| m[0].role != RaftRole::Candidate),
     ("sends heartbeats", |_, m, _| m[0].role == RaftRole::Leader),
     ("resets its election timer", |_, m, _| m[0].timer_percent == Some(0)),
-    ("Election timers", |_, m, n| m[0].timer_percent == Some((n[0] * 100 / n[1]) as u8)),
+    ("election timers run down", |_, m, n| {
+        // A timeout is from 10 to 19 ticks of 0.1 s. The sentence has seconds and tenths.
+        let left = n[0] * 10 + n[1];
+        let percent = |timeout: u64| (timeout.saturating_sub(left) * 100 / timeout) as u8;
+        (10..20).any(|timeout| m[0].timer_percent == Some(percent(timeout)))
+    }),
     ("steps down", |_, m, _| m[0].role == RaftRole::Follower),
     ("and follows it", |_, m, n| m[0].role == RaftRole::Follower && m[0].term == n[0]),
     ("only in memory", |_, m, n| m[0].log.last == n[0] && m[0].log.durable < n[0]),

@@ -30,7 +30,6 @@ crate::texts! {
     STOP = "Stop", "중지";
     BACK_OFF = "Back-off", "백오프";
     REFUSED = "Refused", "거부";
-    LEADER = "Leader", "리더";
     PROBLEM = "Problem", "문제";
     OUTCOME = "Result", "결과";
 

@@ -5,8 +5,10 @@
 
 pub mod brief;
 pub mod did;
+pub mod failover;
 pub mod labels;
 pub mod seen;
+pub mod write;
 
 crate::texts! {
     one(kind: &str, name: &str) = "the {kind} `{name}`", "{kind} `{name}`";
@@ -48,8 +50,6 @@ crate::texts! {
         "활성 상태인 스케줄러가 없어 {objects}의 노드를 고를 주체가 없습니다";
     no_kubelet(node: &str, objects: &str) = "The kubelet on {node} is out of reach, so nobody acts on {objects}",
         "{node}의 kubelet에 닿을 수 없어 {objects}{을} 처리할 주체가 없습니다";
-    leads(program: &str, host: &str) = "The {program} on `{host}` took over the Lease, and is now the active one",
-        "`{host}`의 {program}{이} 리스를 획득해 활성 상태가 되었습니다";
     proxy_on(node: &str) = "kube-proxy on {node}", "{node}의 kube-proxy";
     pod_on(node: &str) = "A pod on {node}", "{node}의 파드";
     API_SERVER = "The API server", "API 서버";

@@ -312,6 +312,7 @@ const fn is_setting(intent: &Intent) -> bool {
             | Intent::Rules(_)
             | Intent::PodCards(_)
             | Intent::PodEnv(_)
+            | Intent::Duties(_)
             | Intent::App(_)
             | Intent::Stream(_)
             | Intent::Check { .. }
@@ -329,6 +330,7 @@ const fn adds_view(setting: &Intent) -> bool {
         Intent::Bench(is_on)
         | Intent::Network(is_on)
         | Intent::PodCards(is_on)
+        | Intent::Duties(is_on)
         | Intent::PodEnv(is_on) => *is_on,
         Intent::Service(service) => service.is_some(),
         Intent::Rules(node) => node.is_some(),

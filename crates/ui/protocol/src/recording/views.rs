@@ -137,6 +137,8 @@ fn blank(change: &Change) -> Option<Change> {
         Change::Narration(_) => Change::Narration(None),
         Change::Motion(_) => Change::Motion(Arc::default()),
         Change::Caption(_) => Change::Caption(Arc::default()),
+        Change::Masters(_) => Change::Masters(None),
+        Change::Duties(_) => Change::Duties(Arc::default()),
         Change::Lanes(_) => Change::Lanes(Arc::default()),
         Change::Branches(_) => Change::Branches(Vec::new()),
         Change::Comparison(_) => Change::Comparison(None),

@@ -34,7 +34,7 @@ pub struct Measures {
 pub struct Trail {
     pub kind: BeatKind,
     /// Tells it from the other trails, and stays the same for as long as it is drawn.
-    pub key: (u64, &'static str, bool),
+    pub key: (u64, usize, &'static str, bool),
     /// SVG paths: its line, which passes beneath the API server, and its arrowheads.
     pub line: String,
     pub arrowheads: String,
@@ -45,11 +45,35 @@ pub struct Trail {
     pub lead: f64,
     /// The milliseconds for which it runs, if it does now.
     pub millis: Option<u64>,
+    /// The milliseconds before it starts.
+    pub delay: u64,
     pub count: u32,
     /// Where the way ends short of its goal.
     pub stop: Option<Point>,
     /// The row that a watch event came from.
     pub source: Option<Point>,
+}
+
+impl Trail {
+    /// Returns the trail of a beat to the peer with this index, along a way with these stretches.
+    pub fn along(beat: &Beat, peer: usize, way: &Lane, legs: &[Lane], is_running: bool) -> Self {
+        let is_stopped = beat.kind.is_stopped();
+        let completed = &legs[..legs.len() - usize::from(is_stopped)];
+        Self {
+            kind: beat.kind,
+            key: (beat.record, peer, beat.kind.slug(), is_running),
+            line: way.path(),
+            arrowheads: completed.iter().map(Lane::arrowhead).collect(),
+            way: way.path(),
+            length: way.length(),
+            lead: 0.0,
+            millis: is_running.then(|| beat.duration().as_millis() as u64),
+            delay: 0,
+            count: beat.count,
+            stop: is_stopped.then(|| way.at(1.0)),
+            source: None,
+        }
+    }
 }
 
 #[derive(Clone, PartialEq, Debug)]
@@ -59,13 +83,21 @@ pub struct Label {
     /// The number of its step, and whether the caption tells that step.
     pub number: Option<usize>,
     pub is_key: bool,
+    /// Whether it has a frame, and so can lie on a line.
+    pub is_pill: bool,
     pub center: Point,
 }
 
 impl Label {
-    fn of(beat: &Beat, lang: usize) -> Self {
-        let text = beat.label[lang].to_string();
-        Self { kind: beat.kind, text, number: None, is_key: false, center: Point::default() }
+    pub(crate) fn of(beat: &Beat, lang: usize) -> Self {
+        Self {
+            kind: beat.kind,
+            text: beat.label[lang].to_string(),
+            number: None,
+            is_key: false,
+            is_pill: matches!(beat.kind, BeatKind::Conclusion | BeatKind::Wait),
+            center: Point::default(),
+        }
     }
 }
 
@@ -96,37 +128,29 @@ impl Measures {
         let write = || self.hub.write_from(&beat.program, program);
         let watch = || self.hub.watch_to(&beat.program, program);
         Some(match beat.kind {
-            BeatKind::Write => vec![write(), self.hub.write_to_etcd()],
+            BeatKind::Write | BeatKind::Stuck => vec![write(), self.hub.write_to_etcd()],
             BeatKind::Refused | BeatKind::Request => vec![write()],
             BeatKind::Reply => vec![write().reversed()],
             BeatKind::Watch | BeatKind::Missed => vec![self.hub.watch_from_etcd(), watch()],
             BeatKind::Call => vec![program.call()?],
-            BeatKind::Conclusion | BeatKind::Wait => return None,
+            // The others stay in place, or need the masters drawn as machines.
+            _ => return None,
         })
     }
 
     fn trail(&self, beat: &Beat, is_running: bool) -> Option<Trail> {
-        let mut legs = self.legs(beat)?;
-        let is_stopped = matches!(beat.kind, BeatKind::Refused | BeatKind::Missed);
-        let stop = legs.last().filter(|_| is_stopped).map(|leg| leg.at(1.0));
+        let legs = self.legs(beat)?;
         let line = Lane::joined(&legs);
-        legs.truncate(legs.len() - usize::from(is_stopped));
         let is_event = matches!(beat.kind, BeatKind::Watch | BeatKind::Missed);
         let source = self.row(beat).filter(|_| is_event);
         let goal = self.row(beat).filter(|_| beat.kind == BeatKind::Write);
         let way = Lane(source.into_iter().chain(line.0.clone()).chain(goal).collect());
         Some(Trail {
-            kind: beat.kind,
-            key: (beat.record, beat.kind.slug(), is_running),
-            line: line.path(),
-            arrowheads: legs.iter().map(Lane::arrowhead).collect(),
             length: way.length(),
             lead: source.map_or(0.0, |_| Lane(way.0[..2].to_vec()).length()),
             way: way.path(),
-            millis: is_running.then(|| beat.duration().as_millis() as u64),
-            count: beat.count,
-            stop,
             source,
+            ..Trail::along(beat, 0, &line, &legs, is_running)
         })
     }
 
@@ -172,30 +196,35 @@ impl Measures {
                     aside,
                 ]
             }
+            _ => Vec::new(),
         }
     }
 }
 
 /// Places labels one after another.
-struct Placer<'a> {
-    measures: &'a Measures,
+pub(crate) struct Placer {
+    bounds: Rect,
     taken: Vec<Rect>,
-    labels: Vec<Label>,
+    pub labels: Vec<Label>,
 }
 
-impl Placer<'_> {
+impl Placer {
+    pub(crate) fn new(bounds: Rect, obstacles: &[Rect]) -> Self {
+        Self { bounds, taken: obstacles.to_vec(), labels: Vec::new() }
+    }
+
     /// Places a label at the first free one of `places`. Returns whether there was one.
-    fn place(&mut self, label: Label, places: &dyn Fn(f64) -> Vec<Point>) -> bool {
+    pub(crate) fn place(&mut self, label: Label, places: &dyn Fn(f64) -> Vec<Point>) -> bool {
         let text =
             if label.text.is_empty() { 0.0 } else { columns(&label.text) as f64 * LETTER + 16.0 };
         let width = text + label.number.map_or(0.0, |_| NUMBER);
-        let bounds = self.measures.bounds;
+        let bounds = self.bounds;
         let boxed = |at: Point| {
             let x = (at.x - width / 2.0).min(bounds.w - width - 2.0).max(2.0);
             Rect::new(x, at.y - LABEL_HEIGHT / 2.0, width, LABEL_HEIGHT)
         };
         let is_free = |it: &Rect| {
-            let mut others = self.measures.obstacles.iter().chain(&self.taken);
+            let mut others = self.taken.iter();
             it.y >= 0.0 && it.y + it.h <= bounds.h && !others.any(|other| overlap(*it, *other))
         };
         let Some(rect) = places(width).into_iter().map(boxed).find(is_free) else { return false };
@@ -222,9 +251,9 @@ pub fn draw(motion: &Motion, measures: &Measures, lang: usize) -> Drawing {
         trails.push(trail);
     }
     trails.extend(motion.running.as_ref().and_then(|beat| measures.trail(beat, true)));
-    let mut placer = Placer { measures, taken: Vec::new(), labels: Vec::new() };
-    place_words(&mut placer, motion, lang);
-    place_numbers(&mut placer, motion, lang);
+    let mut placer = Placer::new(measures.bounds, &measures.obstacles);
+    place_words(&mut placer, measures, motion, lang);
+    place_numbers(&mut placer, measures, motion, lang);
     let watchers =
         measures.programs.iter().filter(|it| motion.has_lanes && it.0 != Location::Terminal);
     let lanes = watchers.map(|(location, program)| measures.hub.watch_to(location, program).path());
@@ -241,7 +270,7 @@ pub fn draw(motion: &Motion, measures: &Measures, lang: usize) -> Drawing {
 }
 
 /// Places the words of the latest beat of each kind.
-fn place_words(placer: &mut Placer<'_>, motion: &Motion, lang: usize) {
+fn place_words(placer: &mut Placer, measures: &Measures, motion: &Motion, lang: usize) {
     let beats: Vec<&Beat> = motion.done.iter().chain(&motion.running).collect();
     // A conclusion takes the place of the wait before it.
     let slot = |it: &Beat| if it.kind == BeatKind::Wait { BeatKind::Conclusion } else { it.kind };
@@ -253,7 +282,6 @@ fn place_words(placer: &mut Placer<'_>, motion: &Motion, lang: usize) {
     // Where room is short, what a program concluded and wrote says more than what it received.
     let (events, others): (Vec<&Beat>, Vec<&Beat>) =
         latest.into_iter().partition(|beat| beat.kind == BeatKind::Watch);
-    let measures = placer.measures;
     for beat in others.into_iter().chain(events) {
         placer.place(Label::of(beat, lang), &|width| measures.places(beat, width));
     }
@@ -261,13 +289,13 @@ fn place_words(placer: &mut Placer<'_>, motion: &Motion, lang: usize) {
 
 /// Numbers the steps of a path on their lanes. The latest of a lane gets its words, if they leave
 /// room for the other numbers.
-fn place_numbers(placer: &mut Placer<'_>, motion: &Motion, lang: usize) {
-    let measures = placer.measures;
+fn place_numbers(placer: &mut Placer, measures: &Measures, motion: &Motion, lang: usize) {
     let lane_of = |beat: &Beat| {
         let program = measures.program(&beat.program)?;
         Some(match beat.kind {
             BeatKind::Missed => measures.hub.watch_to(&beat.program, program),
             BeatKind::Call => program.call()?,
+            BeatKind::Connect | BeatKind::Lease => return None,
             _ => measures.hub.write_from(&beat.program, program),
         })
     };
@@ -285,7 +313,8 @@ fn place_numbers(placer: &mut Placer<'_>, motion: &Motion, lang: usize) {
         if !is_key(&step) && !sharing.iter().rev().take(NUMBERS_MAX).any(|it| it == number) {
             continue;
         }
-        let label = Label { number: Some(*number), is_key: is_key(&step), ..Label::of(beat, lang) };
+        let label = Label::of(beat, lang);
+        let label = Label { number: Some(*number), is_key: is_key(&step), is_pill: true, ..label };
         let needed = columns(&label.text) as f64 * LETTER + (2 * sharing.len() + 1) as f64 * NUMBER;
         let has_words = sharing.last() == Some(number) && !label.is_key && lane.length() > needed;
         let places = |_| ALONG.iter().map(|share| lane.at(*share)).collect();
@@ -305,6 +334,7 @@ mod tests {
         Beat {
             kind,
             program: Location::part("node-1", Part::Kubelet),
+            peers: Vec::new(),
             row: Some(ObjectId::pod("default", "web")),
             label: [label.into(), label.into()],
             count: 1,

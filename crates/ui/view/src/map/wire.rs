@@ -14,20 +14,19 @@ pub enum Wire {
     Etcd,
     /// Between the etcd members.
     Raft,
-    /// To a node's kubelet, kube-proxy or pods; or to any part of a master that is drawn.
+    /// To a node's kubelet, kube-proxy or pods.
     Host(SmolStr),
 }
 
 impl Wire {
     /// Returns the wire of a message, but none between the load balancer and an API server.
-    /// `is_unfolded` says whether the map draws each master.
-    pub fn between(from: &Location, to: &Location, is_unfolded: bool) -> Option<Self> {
+    pub fn between(from: &Location, to: &Location) -> Option<Self> {
         let of = |end: &Location| match end {
             Location::Terminal => Some(Self::Kubectl),
             Location::Balancer | Location::Part(_, Part::Apiserver) => None,
-            Location::Part(_, Part::Scheduler) if !is_unfolded => Some(Self::Scheduler),
-            Location::Part(_, Part::Controllers) if !is_unfolded => Some(Self::Controllers),
-            Location::Part(_, Part::Etcd) if !is_unfolded => Some(Self::Etcd),
+            Location::Part(_, Part::Scheduler) => Some(Self::Scheduler),
+            Location::Part(_, Part::Controllers) => Some(Self::Controllers),
+            Location::Part(_, Part::Etcd) => Some(Self::Etcd),
             Location::Part(host, _) => Some(Self::Host(host.clone())),
         };
         match (of(from), of(to)) {
@@ -59,15 +58,14 @@ mod tests {
             (Location::part("node-1", Part::Kubelet), Wire::Host("node-1".into())),
         ];
         for (caller, wire) in callers {
-            assert_eq!(Wire::between(&caller, &server, false), Some(wire.clone()));
-            assert_eq!(Wire::between(&server, &caller, false), Some(wire));
+            assert_eq!(Wire::between(&caller, &server), Some(wire.clone()));
+            assert_eq!(Wire::between(&server, &caller), Some(wire));
         }
     }
 
     #[test]
-    fn a_raft_message_stays_in_etcd_until_the_masters_unfold() {
+    fn a_raft_message_stays_in_etcd() {
         let [from, to] = ["master-1", "master-2"].map(|host| Location::part(host, Part::Etcd));
-        assert_eq!(Wire::between(&from, &to, false), Some(Wire::Raft));
-        assert_eq!(Wire::between(&from, &to, true), Some(Wire::Host("master-2".into())));
+        assert_eq!(Wire::between(&from, &to), Some(Wire::Raft));
     }
 }

@@ -12,6 +12,8 @@ const DISC_MIN: f64 = 72.0;
 const MESSAGE_EXCESS: f64 = 48.0;
 /// Maximum number of members for which there is space for a tag below each.
 const TAGGED_MAX: usize = 5;
+/// The width of the longest tag, which a pair of members has to leave at each side.
+const TAG_WIDTH: f64 = 164.0;
 /// The center of the client's laptop.
 const CLIENT_SEAT: Point = Point { x: 46.0, y: 30.0 };
 /// Maximum number of messages that stand apart on one route. Further ones cover the last.
@@ -33,7 +35,8 @@ impl RingLayout {
     pub fn new(count: usize, name_chars: usize, size: (f64, f64)) -> Self {
         let discs = |diameter: f64| {
             // The margins hold the timers, the crown above and the tag below.
-            let margins = [diameter / 2.0 + 24.0, diameter / 2.0 + 26.0, diameter / 2.0 + 28.0];
+            let side = (diameter / 2.0 + 24.0).max(if count == 2 { TAG_WIDTH / 2.0 } else { 0.0 });
+            let margins = [side, diameter / 2.0 + 26.0, diameter / 2.0 + 28.0];
             let seats = spread(count, size, margins, 2.2);
             Self { seats, member: (diameter, diameter), is_compact: false }
         };
@@ -54,8 +57,8 @@ impl RingLayout {
     pub fn beside_client(count: usize, name_chars: usize, (width, height): (f64, f64)) -> Self {
         let corner = match count {
             // A triangle leaves the corner free.
-            0..=3 => Point::default(),
-            4 | 5 if height >= 300.0 => Point::default(),
+            0 | 1 | 3 => Point::default(),
+            2 | 4 | 5 if height >= 300.0 => Point::default(),
             _ if width >= 450.0 => Point { x: 76.0, y: 0.0 },
             _ => Point { x: 0.0, y: (height - 150.0).clamp(0.0, 44.0) },
         };

@@ -5,6 +5,7 @@
 
 mod dials;
 mod layout;
+mod messages;
 mod ring;
 mod write;
 
@@ -20,6 +21,8 @@ use super::subject::MessageId;
 
 pub use dials::{Cables, StabilityWarning, Timing};
 pub use layout::RingLayout;
+#[doc(hidden)]
+pub use messages::{Resting, message_trails, resting_places};
 pub use ring::{RING, member_radius, on_way, seat};
 #[doc(hidden)]
 pub use write::{RaftWrite, WriteOutcome};
@@ -65,6 +68,18 @@ pub struct RaftView {
     /// The message that the last event delivered or lost, while time stands still.
     #[doc(hidden)]
     pub arrived: Option<RaftMessage>,
+    /// The columns of a cluster's logs; empty where each entry of the window has its own.
+    #[doc(hidden)]
+    pub columns: Vec<LogColumn>,
+}
+
+/// A named entry, or a run of routine ones, whose cell has the first index.
+#[doc(hidden)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
+pub struct LogColumn {
+    pub first: u64,
+    pub last: u64,
+    pub is_routine: bool,
 }
 
 /// The index that stands for etcdctl as the sender or the receiver of a message.
@@ -170,7 +185,7 @@ pub struct RaftLogLine {
 }
 
 /// The state of an entry in one member's log.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum EntryState {
     /// Only in memory.
     Volatile,
@@ -366,6 +381,14 @@ impl RaftMember {
             true => MemberAction::PROCESS.into_iter().filter(applies).collect(),
             false => vec![MemberAction::Start],
         }
+    }
+}
+
+impl RaftMessage {
+    /// Returns whether it is a heartbeat, or the response to one.
+    #[doc(hidden)]
+    pub fn is_heartbeat(&self) -> bool {
+        self.label.starts_with("heartbeat")
     }
 }
 

@@ -10,6 +10,7 @@ pub const RING: (f64, f64) = (720.0, 400.0);
 pub fn seat(at: usize, count: usize) -> Point {
     // The vertices of regular polygons are listed in thousandths, which avoids trigonometry. The
     // triangle and the pentagon are stretched to use the available space.
+    const PAIR: [(i16, i16); 2] = [(-920, 0), (920, 0)];
     const TRIANGLE: [(i16, i16); 3] = [(0, -1000), (920, 860), (-920, 860)];
     const SQUARE: [(i16, i16); 4] = [(0, -1000), (1000, 0), (0, 1000), (-1000, 0)];
     const PENTAGON: [(i16, i16); 5] =
@@ -41,7 +42,8 @@ pub fn seat(at: usize, count: usize) -> Point {
     ];
     let corners: &[(i16, i16)] = match count {
         0 | 1 => &[(0, 0)],
-        2 | 3 => &TRIANGLE,
+        2 => &PAIR,
+        3 => &TRIANGLE,
         4 => &SQUARE,
         5 => &PENTAGON,
         6 => &HEXAGON,

@@ -272,7 +272,7 @@ impl Transition<'_> {
 
 /// Lists the election timers that run, those closest to their timeout first.
 fn timers(cluster: &Cluster) -> Option<RaftStep> {
-    const LISTED_MAX: usize = 4;
+    const LISTED_MAX: usize = 2;
     let running = running_members(cluster).filter(|it| !it.is_paused()).map(|it| it.node());
     let mut nodes: Vec<&Node> = running.filter(|it| it.role() != Role::Leader).collect();
     orrery_view::order::sort_by_key(&mut nodes, |it| {
@@ -280,8 +280,9 @@ fn timers(cluster: &Cluster) -> Option<RaftStep> {
     });
     let timer = |node: &&Node| {
         let name = name_of(cluster, node.id());
-        let timeout = node.randomized_election_timeout();
-        texts::timer(&name, node.election_elapsed().min(timeout), timeout).brief_in_both()
+        let ticks = node.randomized_election_timeout().saturating_sub(node.election_elapsed());
+        let seconds = (ticks * u64::from(cluster.tuning().heartbeat_ms)) as f64 / 1000.0;
+        texts::timer(&name, &format!("{seconds:.1}")).brief_in_both()
     };
     let mut timers: Vec<Bilingual<SmolStr>> = nodes.iter().take(LISTED_MAX).map(timer).collect();
     let unlisted = nodes.len() - timers.len();

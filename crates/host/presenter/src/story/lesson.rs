@@ -1,0 +1,83 @@
+//! Gives the steps of a narrated lesson on the masters what travelled since the step before.
+
+use orrery_cluster::{Record, Session};
+use orrery_etcd as etcd;
+use orrery_sim::SharedSort;
+use orrery_view::beat::Beat;
+use orrery_view::focus::{Focus, Part};
+use orrery_view::walkthrough::Step;
+
+use super::write::Trace;
+use crate::masters::entry::Followed;
+use crate::narrator::{Narrator, Outline};
+
+/// Maximum number of beats of one step.
+const BEATS_MAX: usize = 4;
+
+/// Adds the beats to each step whose focus shows the masters. Returns the entry that the lesson
+/// follows through the logs, if it does.
+pub(crate) fn add_beats(
+    session: &Session,
+    steps: &mut [Step],
+    focuses: &[Focus],
+) -> Option<Followed> {
+    let is_on_masters = |focus: &Focus| focus.highlights(Part::ControlPlane);
+    let is_linear = session.branches().len() == 1;
+    if session.cluster().topology().masters() == 1
+        || !is_linear
+        || !focuses.iter().any(is_on_masters)
+    {
+        return None;
+    }
+    let mut copy = session.clone();
+    copy.seek_position(steps.last()?.position);
+    let follows_write = focuses.iter().any(|it| it.highlights(Part::Log));
+    let trace = last_write(&copy).filter(|_| follows_write).and_then(|it| Trace::of(&copy, it));
+    let mut told =
+        trace.as_ref().map_or_else(|| failovers(&copy, steps[0].position), Trace::stages);
+    told.shared_sort_by_key(|it| it.position);
+    let mut shown = 0;
+    for (step, focus) in steps.iter_mut().zip(focuses) {
+        let own = told.iter().filter(|it| shown < it.position && it.position <= step.position);
+        let mut beats: Vec<Beat> = own.flat_map(|it| it.beats.iter().cloned()).collect();
+        beats.truncate(if is_on_masters(focus) { BEATS_MAX } else { 0 });
+        for beat in &mut beats {
+            shown = beat.position.clamp(shown, step.position);
+            beat.position = shown;
+        }
+        step.beats = beats;
+        shown = step.position;
+    }
+    trace.map(|it| it.entry)
+}
+
+/// Returns the revision of the first write that the terminal has made since its last command.
+fn last_write(session: &Session) -> Option<u64> {
+    let since = session.timeline().first_at(session.done().last()?.at.position);
+    let terminal = orrery_cluster::Writer::At(
+        session.cluster().topology().address(orrery_cluster::Component::Terminal),
+    );
+    crate::records::since(session, since).find_map(|record| {
+        let Record::Etcd(_, etcd::Record::Written { revision, .. }) = record.payload else {
+            return None;
+        };
+        session
+            .timeline()
+            .writes(revision)
+            .any(|it| it.origin.writer == Some(terminal))
+            .then_some(revision)
+    })
+}
+
+/// Returns the steps among the masters, and the user's own, from a position on.
+fn failovers(session: &Session, from: u64) -> Vec<Step> {
+    let mut narrator = Narrator::new(session, session.timeline().first_at(from.saturating_sub(1)));
+    narrator.read(session, u64::MAX);
+    let mut steps: Vec<Step> = Vec::new();
+    for thread in narrator.threads() {
+        let mut outline = Outline::new(thread, u64::MAX);
+        outline.scenes.retain(|it| it.act.failover().is_some() || it.act.is_by_user());
+        steps.extend(outline.steps(session.cluster(), true));
+    }
+    steps
+}

@@ -1,0 +1,102 @@
+//! The load balancer, its marks for the masters, and the cables of kubectl and the kubelets.
+
+use orrery_i18n::masters as texts;
+use orrery_view::geometry::label::keep_end;
+use orrery_view::geometry::{Point, Rect};
+use orrery_view::masters::layout::Detail;
+use orrery_view::masters::{Cable, Health};
+use orrery_view::subject::Location;
+
+use super::svg::{Anchor, width_of};
+use super::{Canvas, marks};
+
+/// The size of a plug, and the most characters of its name.
+const PLUG: (f64, f64) = (56.0, 18.0);
+const PLUG_NAME_MAX: usize = 7;
+
+impl Canvas<'_> {
+    pub(super) fn cables(&mut self) {
+        let Self { plane, layout, .. } = *self;
+        if let Some(strip) = layout.balancer {
+            self.balancer(strip);
+        }
+        for client in 0..=layout.places.len() {
+            for (cable, count) in layout.cables_of(plane, client) {
+                self.cable(client, cable, count);
+            }
+        }
+        if plane.kubectl.is_none() && layout.balancer.is_some() {
+            let idle = Cable { master: None, is_broken: false, is_direct: false };
+            self.back.arrow("cable", &layout.cable(plane, 0, idle));
+        }
+        let Point { x, y } = layout.kubectl;
+        self.front.rect("chassis", Rect::new(x - 19.0, y - 13.0, 38.0, 25.0), 4.0);
+        self.front.glyph("icon paper", "kubectl", Point::new(x - 5.0, y), 17.0);
+        self.front.rect("solid faint", Rect::new(x - 23.0, y + 14.0, 46.0, 4.0), 2.0);
+        self.front.centered("bold ink large", x, y + 28.0, "kubectl");
+    }
+
+    fn balancer(&mut self, strip: Rect) {
+        let Self { plane, layout, lang, .. } = *self;
+        let state = match plane.balancer_runs {
+            true if self.acting.contains(&Location::Balancer) => "now",
+            true => "",
+            false => "off",
+        };
+        self.back.rect(&format!("balancer {state}"), strip, 10.0);
+        let width = width_of(texts::BALANCER[lang]) + 8.0;
+        let tag = layout.balancer_tag(strip, width);
+        self.front.rect(&format!("tag {state}"), tag, 5.0);
+        self.front.centered("bold ink", tag.centre().x, tag.centre().y, texts::BALANCER[lang]);
+        for (at, master) in plane.masters.iter().enumerate() {
+            let Some(place) = layout.health_mark(at) else { continue };
+            let (tone, mark, word) = match master.health {
+                Health::Up => ("ok", marks::CHECK, ""),
+                Health::Failing => ("gold", marks::ALERT, texts::NO_ANSWER[lang]),
+                Health::Dropped => ("bad", marks::CROSS, texts::DROPPED[lang]),
+            };
+            marks::sign(&mut self.front, tone, mark, place);
+            let clients = 0..=layout.places.len();
+            let is_there = |client: &usize| {
+                layout.cables_of(plane, *client).iter().any(|it| it.0.master == Some(at))
+            };
+            let plugs = clients.filter(is_there).count();
+            if layout.detail == Detail::Full && self.view.entry.is_none() && plugs <= 2 {
+                let x = place.x + if plugs == 2 { 64.0 } else { 6.0 };
+                self.front.text(
+                    &format!("bold {tone}"),
+                    Anchor::Start,
+                    Point::new(x, place.y - 17.0),
+                    word,
+                );
+            }
+        }
+    }
+
+    /// Draws one cable of a client, which has `count` connections in it.
+    fn cable(&mut self, client: usize, cable: Cable, count: usize) {
+        let Self { plane, layout, .. } = *self;
+        let lane = layout.cable(plane, client, cable);
+        let modifiers = if cable.is_broken { "bad broken" } else { "cable" };
+        let Some(master) = cable.master else {
+            self.back.path("wire bad broken", &lane.path());
+            return marks::sign(&mut self.front, "bad", marks::CROSS, lane.at(1.0));
+        };
+        self.back.arrow(modifiers, &lane);
+        if !layout.has_plugs(plane, master) {
+            return;
+        }
+        let workers =
+            client.checked_sub(1).map(|place| &plane.workers[layout.workers_at(plane, place)]);
+        let name = match workers {
+            None => "kubectl".to_owned(),
+            Some([worker]) => keep_end(&worker.name, PLUG_NAME_MAX),
+            Some(_) => format!("+{count}"),
+        };
+        let [x, _] = layout.socket(plane, client, master);
+        let y = layout.machines[master].chassis.bottom() + 4.0;
+        let plug = Rect::new(x - PLUG.0 / 2.0, y, PLUG.0, PLUG.1);
+        self.front.rect(if cable.is_broken { "tag bad" } else { "tag cable" }, plug, 4.0);
+        self.front.centered(if cable.is_broken { "bad" } else { "ink" }, x, plug.centre().y, &name);
+    }
+}

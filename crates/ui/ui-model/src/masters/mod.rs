@@ -1,0 +1,193 @@
+//! Draws the masters as machines, as SVG.
+//!
+//! `machine` draws one master, `logs` its drum with a followed entry, `cables` the load balancer
+//! with its clients, and `workers` the pods with their users. `marks` has the small shapes.
+//!
+//! Invariant: the picture is a function of the view, the layout and the language.
+
+mod cables;
+mod logs;
+mod machine;
+pub mod marks;
+mod svg;
+mod workers;
+
+use orrery_i18n::{Lang, map, masters as texts};
+use orrery_view::geometry::{Point, Rect};
+use orrery_view::masters::layout::{Detail, Layout, disc};
+use orrery_view::masters::{ControlPlane, MastersView};
+use orrery_view::subject::Location;
+
+pub use machine::state_of;
+use svg::{Anchor, Svg};
+
+/// The layers of the picture. What travels passes between `back` and `front`.
+#[derive(Clone, PartialEq, Debug, Default)]
+pub struct Layers {
+    pub back: String,
+    /// The users' road, whose dots must not start anew when anything else changes.
+    pub road: String,
+    pub front: String,
+    /// The texts and the parts that no label may cover.
+    pub obstacles: Vec<Rect>,
+}
+
+/// What every part of the picture reads, and the layers that it draws on.
+struct Canvas<'a> {
+    view: &'a MastersView,
+    plane: &'a ControlPlane,
+    layout: &'a Layout,
+    /// The programs that act in the present step.
+    acting: &'a [Location],
+    lang: Lang,
+    back: Svg,
+    road: Svg,
+    front: Svg,
+}
+
+pub fn draw(view: &MastersView, layout: &Layout, acting: &[Location], lang: Lang) -> Layers {
+    let [back, road, front] = [(); 3].map(|()| Svg::default());
+    let mut canvas = Canvas { view, plane: &view.plane, layout, acting, lang, back, road, front };
+    canvas.back.rect("plane", layout.plane, 15.0);
+    canvas.quorum();
+    (0..layout.machines.len()).for_each(|at| canvas.machine(at));
+    canvas.peer_wires();
+    canvas.workers();
+    canvas.cables();
+    canvas.legend();
+    let parts = layout
+        .machines
+        .iter()
+        .flat_map(|it| [it.hub, it.chassis, it.crest(), it.discs[0], it.discs[1]]);
+    let seats = view.plane.leases.iter().enumerate().filter_map(|(program, lease)| {
+        Some(layout.machines[lease.as_ref()?.holder].seats[program])
+    });
+    let marks =
+        (0..layout.machines.len()).filter_map(|at| Some(disc(layout.health_mark(at)?, 9.0)));
+    let title = Rect::new(layout.plane.x, layout.plane.y, 130.0, 24.0);
+    let texts = canvas.back.texts.into_iter().chain(canvas.front.texts);
+    Layers {
+        back: canvas.back.markup,
+        road: canvas.road.markup,
+        front: canvas.front.markup,
+        obstacles: texts.chain(parts).chain(seats).chain(marks).chain([title]).collect(),
+    }
+}
+
+impl Canvas<'_> {
+    fn quorum(&mut self) {
+        let lang = self.lang;
+        let quorum = self.view.entry.as_ref().map_or(self.plane.quorum, |it| it.confirmed);
+        let (tone, verdict) = match (self.view.entry.is_some(), quorum.is_met()) {
+            (false, true) => ("ok", texts::MAJORITY),
+            (false, false) => ("bad", texts::NO_MAJORITY),
+            (true, true) => ("ok", texts::IS_MAJORITY),
+            (true, false) => ("now", texts::NOT_YET),
+        };
+        let (center, radius) = self.layout.gauge;
+        marks::gauge(&mut self.front, (center, radius), quorum, tone);
+        let (anchor, at) = match self.layout.is_narrow {
+            true => (Anchor::Start, Point::new(center.x + radius + 16.0, center.y - 21.0)),
+            false => (Anchor::Middle, Point::new(center.x, center.y + 14.0)),
+        };
+        self.front.text(&format!("bold large {tone}"), anchor, at, verdict[lang]);
+        let needs = texts::needs(quorum.needed()).plain(lang);
+        self.front.text("", anchor, Point::new(at.x, at.y + 17.0), &needs);
+        if self.view.entry.is_some() && center.y > 70.0 {
+            self.front.centered(
+                "bold part",
+                center.x,
+                center.y - radius - 28.0,
+                texts::CONFIRMED[lang],
+            );
+        }
+    }
+
+    /// Draws the wires between the members. Those of the leader are gold, and carry its heartbeats.
+    fn peer_wires(&mut self) {
+        let Self { plane, layout, .. } = *self;
+        let count = plane.masters.len();
+        for (a, b) in (0..count).flat_map(|a| (a + 1..count).map(move |b| (a, b))) {
+            let members = [a, b].map(|at| plane.masters[at].member);
+            let is_led = plane.leader == Some(a) && plane.is_led(b)
+                || plane.leader == Some(b) && plane.is_led(a);
+            let wire = layout.peer_wire(a, b);
+            match (members.iter().all(|it| it.takes_part()), plane.is_cut(a, b)) {
+                _ if is_led => {}
+                (true, false) => self.back.path("wire faint", &wire.path()),
+                (true, true) => {
+                    self.back.path("wire bad broken", &wire.path());
+                    let share = if b - a > 1 && count > 3 { 0.2 } else { 0.5 };
+                    marks::sign(&mut self.front, "bad", marks::CROSS, wire.at(share));
+                }
+                (false, _) => self.back.path("wire faint dotted", &wire.path()),
+            }
+        }
+        let Some(leader) = plane.leader else { return };
+        for at in (0..count).filter(|at| plane.is_led(*at)) {
+            let wire = layout.peer_wire(leader, at);
+            self.back.arrow("gold strong", &wire);
+            let is_far = leader.abs_diff(at) > 1 && count > 3;
+            // A followed entry is the only message shown.
+            if self.view.entry.is_none() && wire.length() > 30.0 {
+                marks::heart(
+                    &mut self.front,
+                    wire.at(if is_far { 1.0 - 44.0 / wire.length() } else { 0.46 }),
+                );
+            }
+        }
+    }
+
+    /// Names what the masters have no room to name.
+    fn legend(&mut self) {
+        let Self { layout, lang, .. } = *self;
+        let has_logs = self.view.entry.is_some();
+        let mut keys: Vec<(Key, &str)> = match has_logs {
+            true => vec![(Key::Routine, texts::ROUTINE[lang]), (Key::Entry, texts::YOURS[lang])],
+            false if layout.detail == Detail::Full => return,
+            false => vec![(Key::Heartbeat, texts::HEARTBEAT[lang]), (Key::Lease, "Lease")],
+        };
+        if layout.detail == Detail::Legend {
+            keys.push((Key::Program("scheduler"), map::SCHEDULER[lang]));
+            keys.push((Key::Program("controllers"), map::CONTROLLERS_SHORT[lang]));
+        }
+        let mut at = match layout.is_narrow {
+            true => Point::new(18.0, layout.bounds.h - 11.0),
+            false => Point::new(14.0, layout.gauge.0.y + if has_logs { 60.0 } else { 52.0 }),
+        };
+        for (key, name) in keys {
+            key.draw(&mut self.front, at);
+            self.front.text("soft", Anchor::Start, Point::new(at.x + 12.0, at.y), name);
+            match layout.is_narrow {
+                true => at.x += svg::width_of(name) + 30.0,
+                false => at.y += 18.0,
+            }
+        }
+    }
+}
+
+#[derive(Clone, Copy)]
+enum Key {
+    Heartbeat,
+    Lease,
+    Program(&'static str),
+    Routine,
+    Entry,
+}
+
+impl Key {
+    fn draw(self, svg: &mut Svg, at: Point) {
+        match self {
+            Self::Heartbeat => svg.shape("solid gold", marks::HEART, at, 13.0),
+            Self::Lease => {
+                svg.oval("solid lease", disc(at, 8.0));
+                svg.shape("mark", marks::KEY, at, 11.0);
+            }
+            Self::Program(name) => svg.glyph("icon part", name, at, 15.0),
+            Self::Routine => logs::hairlines(svg, Rect::new(at.x - 8.0, at.y - 4.0, 16.0, 9.0)),
+            Self::Entry => {
+                marks::sheet(svg, "now applied", Rect::new(at.x - 8.0, at.y - 7.0, 16.0, 14.0))
+            }
+        }
+    }
+}

@@ -1,0 +1,83 @@
+//! The beats of a story on the masters' picture.
+
+use super::layout::Layout;
+use super::{ControlPlane, ELECTED};
+use crate::beat::{Beat, BeatKind, Motion};
+use crate::geometry::{Point, Rect};
+use crate::map::route::Lane;
+use crate::map::trails::{Drawing, Label, Placer, Trail};
+use crate::subject::{Location, Part};
+
+/// The shares of a way at which its label may stand, the best first, and its offsets from there.
+const ALONG: [f64; 7] = [0.5, 0.35, 0.65, 0.2, 0.8, 0.05, 0.95];
+const ASIDE: [f64; 5] = [0.0, -20.0, 20.0, -36.0, 36.0];
+
+/// Returns what to draw. No label covers one of the `obstacles`.
+pub fn draw(
+    motion: &Motion,
+    plane: &ControlPlane,
+    layout: &Layout,
+    obstacles: &[Rect],
+    lang: usize,
+) -> Drawing {
+    let told = motion.path.iter().filter(|(number, _)| Some(*number) == motion.key);
+    let done = motion.done.iter().chain(told.map(|(_, beat)| beat));
+    let beats = done.map(|it| (it, false)).chain(motion.running.iter().map(|it| (it, true)));
+    let mut trails: Vec<Trail> = Vec::new();
+    let mut latest: Option<(&Beat, Lane)> = None;
+    for (beat, is_running) in beats {
+        for (at, legs) in ways(beat, plane, layout).into_iter().enumerate() {
+            let way = Lane(legs.iter().flat_map(|it| it.0.clone()).collect());
+            // An answer takes the place of its question.
+            trails.retain(|it| it.line != way.clone().reversed().path() && it.line != way.path());
+            trails.push(Trail::along(beat, at, &way, &legs, is_running));
+            latest = Some((beat, way));
+        }
+    }
+    let mut placer = Placer::new(layout.bounds, obstacles);
+    if let Some((beat, way)) = latest.filter(|(beat, _)| !beat.label[lang].is_empty()) {
+        let places = |width: f64| {
+            let on_way =
+                |dy: f64| ALONG.map(|share| way.at(share)).map(|it| Point::new(it.x, it.y + dy));
+            let beside = [1.0, -1.0].into_iter().flat_map(|side| {
+                on_way(0.0).map(|it| Point::new(it.x + side * (width / 2.0 + 14.0), it.y))
+            });
+            ASIDE.into_iter().flat_map(on_way).chain(beside).collect()
+        };
+        placer.place(Label { is_pill: true, ..Label::of(beat, lang) }, &places);
+    }
+    let waiting = motion.running.as_ref().filter(|beat| beat.kind == BeatKind::Wait);
+    let ring = |it: &Beat| Some((timer(it, plane, layout)?, it.duration().as_millis() as u64));
+    Drawing { trails, labels: placer.labels, ring: waiting.and_then(ring), ..Drawing::default() }
+}
+
+/// Returns the stretches of a beat's way to each of its peers, in the direction of travel.
+fn ways(beat: &Beat, plane: &ControlPlane, layout: &Layout) -> Vec<Vec<Lane>> {
+    let way = |peer: &Location| {
+        let mut legs = match beat.kind {
+            // An arrowhead needs room at the receiver's end.
+            BeatKind::Ballot | BeatKind::Confirm | BeatKind::Lease => {
+                return Some(vec![layout.route(plane, peer, &beat.program)?]);
+            }
+            _ => vec![layout.route(plane, &beat.program, peer)?],
+        };
+        if let (BeatKind::Write | BeatKind::Stuck | BeatKind::Watch, Location::Part(host, _)) =
+            (beat.kind, peer)
+        {
+            legs.push(layout.store_wire(plane.index_of(host)?));
+        }
+        if matches!(beat.kind, BeatKind::Watch | BeatKind::Reply | BeatKind::Timeout) {
+            legs = legs.into_iter().rev().map(Lane::reversed).collect();
+        }
+        Some(legs)
+    };
+    beat.peers.iter().filter_map(way).collect()
+}
+
+/// Returns the disc around which a wait runs down.
+fn timer(beat: &Beat, plane: &ControlPlane, layout: &Layout) -> Option<Rect> {
+    let Location::Part(host, part) = &beat.program else { return None };
+    let machine = layout.machines[plane.index_of(host)?];
+    let program = ELECTED.iter().position(|it| it == part);
+    if *part == Part::Etcd { Some(machine.crest()) } else { Some(machine.discs[program?]) }
+}

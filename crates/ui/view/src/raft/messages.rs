@@ -1,0 +1,159 @@
+//! The messages of the Raft ring while time stands still: where each rests, and its trail.
+//!
+//! Invariant: a message whose name would cover a member or another name shows only its shape.
+
+use super::{CLIENT, RaftMessage, RingLayout};
+use crate::beat::BeatKind;
+use crate::flight::FlightKind;
+use crate::geometry::{Point, Rect};
+use crate::map::route::Lane;
+use crate::map::trails::Trail;
+use crate::subject::MessageId;
+
+/// The milliseconds in which a message travels half of its way.
+const TRIP: u64 = 700;
+/// What a member's crown and its labels need above and below it, and its tag beside it.
+const ABOVE: f64 = 4.0;
+const BELOW: f64 = 30.0;
+
+/// A message between two steps.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub struct Resting {
+    pub id: MessageId,
+    pub place: Point,
+    pub is_named: bool,
+}
+
+/// Returns the place of each message. `width` gives that of its name.
+pub fn resting_places(
+    layout: &RingLayout,
+    messages: &[RaftMessage],
+    width: &dyn Fn(&RaftMessage) -> f64,
+) -> Vec<Resting> {
+    let (w, h) = layout.member;
+    let (below, height) = if layout.is_compact { (BELOW / 2.0, 17.0) } else { (BELOW, 22.0) };
+    let member =
+        |seat: &Point| Rect::new(seat.x - w / 2.0, seat.y - h / 2.0 - ABOVE, w, h + ABOVE + below);
+    let mut taken: Vec<Rect> = layout.seats.iter().map(member).collect();
+    let mut rest = |message: &RaftMessage| {
+        let follows = |other: &&RaftMessage| {
+            let is_later = matches!(other.id, MessageId::UnderWay(_))
+                && (has_arrived(message) || other.id > message.id);
+            is_later && (other.from, other.to) == (message.from, message.to)
+        };
+        let route = (message.from, message.to);
+        let usual = layout.resting_place(route, messages.iter().filter(follows).count());
+        if has_arrived(message) && !message.lost {
+            return Resting { id: message.id, place: usual, is_named: false };
+        }
+        let width = width(message);
+        let boxed = |at: Point| Rect::new(at.x - width / 2.0, at.y - height / 2.0, width, height);
+        let others = [0.7, 0.3, 0.9, 0.1].map(|share| layout.message(route, share));
+        let free = [usual]
+            .into_iter()
+            .chain(others)
+            .find(|at| boxed(*at).x >= 0.0 && !taken.iter().any(|it| it.overlaps(&boxed(*at))));
+        taken.extend(free.map(boxed));
+        Resting { id: message.id, place: free.unwrap_or(usual), is_named: free.is_some() }
+    };
+    messages.iter().map(&mut rest).collect()
+}
+
+const fn has_arrived(message: &RaftMessage) -> bool {
+    matches!(message.id, MessageId::Arrived(_))
+}
+
+/// Returns the trails: of the message that the last step delivered, and of those that it then sent.
+/// `haste` is how many times faster than usual the steps follow each other.
+pub fn message_trails(
+    layout: &RingLayout,
+    messages: &[RaftMessage],
+    places: &[Resting],
+    haste: u64,
+) -> Vec<Trail> {
+    let millis = TRIP / haste.max(1);
+    let mut trails = Vec::new();
+    for (message, resting) in messages.iter().zip(places) {
+        let end = |share| layout.message((message.from, message.to), share);
+        let [from, to] = [layout.seat(message.from), end(1.15)];
+        let trail = |way: Vec<Point>, half: usize| half_trail(message, &Lane(way), half, millis);
+        match message.id {
+            MessageId::UnderWay(_) => trails.push(trail(vec![from, resting.place], 0)),
+            MessageId::Arrived(_) if message.lost => {}
+            // A write's first step ends with its arrival.
+            MessageId::Arrived(_) if message.from == CLIENT => {
+                trails.push(trail(vec![from, to], 1))
+            }
+            MessageId::Arrived(_) => {
+                let travelled = trail(vec![from, resting.place], 2);
+                trails.push(Trail { millis: None, ..travelled });
+                trails.push(trail(vec![resting.place, to], 1));
+            }
+        }
+    }
+    trails
+}
+
+/// Returns a running trail along a part of a message's way. Part 1 ends at the receiver.
+fn half_trail(message: &RaftMessage, way: &Lane, part: usize, millis: u64) -> Trail {
+    let (MessageId::UnderWay(number) | MessageId::Arrived(number)) = message.id;
+    Trail {
+        kind: kind(message),
+        key: (number, part, kind(message).slug(), true),
+        line: way.path(),
+        arrowheads: if part == 1 { way.arrowhead() } else { String::new() },
+        way: way.path(),
+        length: way.length(),
+        lead: 0.0,
+        millis: Some(millis),
+        delay: if has_arrived(message) { 0 } else { millis * 7 / 10 },
+        count: 1,
+        stop: None,
+        source: None,
+    }
+}
+
+fn kind(message: &RaftMessage) -> BeatKind {
+    match (message.kind, message.is_response) {
+        (FlightKind::Vote, false) => BeatKind::Vote,
+        (FlightKind::Vote, true) => BeatKind::Ballot,
+        _ if message.is_heartbeat() => BeatKind::Heartbeat,
+        (_, false) => BeatKind::Entry,
+        (_, true) => BeatKind::Confirm,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::raft::Pose;
+
+    #[test]
+    fn names_never_overlap_and_a_small_ring_has_them_all() {
+        for (count, size) in (2..=9).flat_map(|it| [(it, (540.0, 480.0)), (it, (380.0, 260.0))]) {
+            let layout = RingLayout::beside_client(count, 2, size);
+            let heartbeat = |to: usize| RaftMessage {
+                id: MessageId::UnderWay(to as u64),
+                from: 0,
+                to,
+                label: "heartbeat".into(),
+                kind: FlightKind::Raft,
+                is_response: false,
+                pose: Pose::Stands(0.5),
+                lost: false,
+                held: false,
+            };
+            let messages: Vec<RaftMessage> = (1..count).map(heartbeat).collect();
+            let places = resting_places(&layout, &messages, &|_| 90.0);
+            let named: Vec<Point> =
+                places.iter().filter(|it| it.is_named).map(|it| it.place).collect();
+            assert!(named.len() >= (count - 1).min(2), "{count} in {size:?}");
+            for (at, one) in named.iter().enumerate() {
+                let is_apart = |other: &Point| {
+                    (one.x - other.x).abs() >= 90.0 || (one.y - other.y).abs() >= 17.0
+                };
+                assert!(named[..at].iter().all(is_apart), "{count} in {size:?}");
+            }
+        }
+    }
+}
