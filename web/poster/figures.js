@@ -122,6 +122,42 @@ Object.assign(globalThis, {
       steps: 3,
       isRecorded: true,
     },
+    "losing-a-master": {
+      title: [
+        "Losing a master",
+        "마스터 한 대의 장애",
+      ],
+      about: [
+        "Every API server answers, but one etcd member leads, and only a Lease's holder acts. Press Next, or switch any master off.",
+        "API 서버는 모두 응답하지만 etcd 리더는 하나이고, Lease를 가진 쪽만 일합니다. 다음을 누르거나 아무 마스터나 꺼 보세요.",
+      ],
+      steps: 7,
+      isRecorded: true,
+    },
+    "losing-the-majority": {
+      title: [
+        "Losing the majority",
+        "과반 상실",
+      ],
+      about: [
+        "With master-1 off, two of three members are still a majority. Press Next, or switch any master off or on.",
+        "master-1이 꺼져도 멤버 3개 중 2개는 과반입니다. 다음을 누르거나 아무 마스터나 끄고 켜 보세요.",
+      ],
+      steps: 7,
+      isRecorded: true,
+    },
+    "write-through-raft": {
+      title: [
+        "A write through Raft",
+        "Raft를 거치는 쓰기",
+      ],
+      about: [
+        "etcd is three members, one on each master. Each hairline in their logs stands for routine entries, such as a Lease's renewal.",
+        "etcd는 마스터마다 하나씩 있는 멤버 세 개입니다. 로그의 가는 선은 Lease 갱신 같은 일상 항목입니다.",
+      ],
+      steps: 6,
+      isRecorded: true,
+    },
     "one-heartbeat": {
       title: [
         "One heartbeat",

@@ -1923,6 +1923,48 @@ Object.assign(globalThis, {
       map: "1.1.0.1.2",
       isRecorded: true,
     },
+    "losing-a-master": {
+      title: [
+        "Losing a master",
+        "마스터 한 대의 장애",
+      ],
+      about: [
+        "Each duty moves to another master on a clock of its own, and users notice nothing.",
+        "역할마다 제각각의 시간에 다른 마스터로 넘어가고, 사용자는 아무것도 모릅니다.",
+      ],
+      steps: 7,
+      view: "placement",
+      map: "3.2.0.1.1.1",
+      isRecorded: true,
+    },
+    "losing-the-majority": {
+      title: [
+        "Losing the majority",
+        "과반 상실",
+      ],
+      about: [
+        "With two of three masters off, nothing can be stored, but the pods go on serving.",
+        "마스터 3대 중 2대가 꺼지면 아무것도 저장할 수 없지만, 파드는 계속 응답합니다.",
+      ],
+      steps: 7,
+      view: "placement",
+      map: "3.3.0.1.1.1-0",
+      isRecorded: true,
+    },
+    "write-through-raft": {
+      title: [
+        "A write through Raft",
+        "Raft를 거치는 쓰기",
+      ],
+      about: [
+        "A Deployment exists once a majority of etcd's members has it on disk.",
+        "etcd 멤버의 과반이 디스크에 기록해야 디플로이먼트가 비로소 존재합니다.",
+      ],
+      steps: 6,
+      view: "placement",
+      map: "3.3.0.1.1.1",
+      isRecorded: true,
+    },
     "large-spread": {
       title: [
         "10,000 replicas in five zones",
