@@ -106,11 +106,11 @@ impl DutyLog {
     fn read_record(&mut self, record: &Record, at: Handover, cluster: &Cluster) {
         match *record {
             Record::Message(ref it)
-                if it.from.port == port::KUBELET && it.to.port == port::APISERVER =>
+                if it.from.port == port::KUBELET
+                    && it.to.port == port::APISERVER
+                    && !cluster.topology().is_master(it.from.host) =>
             {
-                if !cluster.topology().is_master(it.from.host) {
-                    self.clients.entry(it.from.host).or_default().take(at, it.to.host.0 as u8);
-                }
+                self.clients.entry(it.from.host).or_default().take(at, it.to.host.0 as u8);
             }
             Record::Broken { end, peer }
                 if end.port == port::KUBELET && peer.port == port::APISERVER =>
@@ -123,7 +123,8 @@ impl DutyLog {
             Record::Stopped(Component::Kubelet(host)) => _ = self.clients.remove(&host),
             Record::Etcd(master, etcd::Record::Role { role: Role::Leader, term, .. }) => {
                 // A restored member leads a cluster of its own, from a low term.
-                if self.leader.holder().is_none() || term > self.leader_term {
+                let takes_over = self.leader.holder().is_none() || term > self.leader_term;
+                if takes_over {
                     self.leader_term = term;
                     self.leader.take(at, master);
                 }

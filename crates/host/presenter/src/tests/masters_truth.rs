@@ -116,7 +116,7 @@ fn check_lanes(page: &Page, seen: &[(Duration, [Option<u8>; 3])]) {
 }
 
 fn run(seed: u64) {
-    let masters = if seed % 2 == 0 { 3 } else { 5 };
+    let masters = if seed.is_multiple_of(2) { 3 } else { 5 };
     let mut rng = Rng::new(seed);
     let mut page = Page::after_script(format!(
         "cluster kubeadm\nmasters {masters}\nnodes 3\nseed {seed}\nwait 30s\n"

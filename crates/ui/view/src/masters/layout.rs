@@ -151,7 +151,17 @@ impl Bands {
 
 impl Layout {
     pub fn new((width, height): (f64, f64), contents: Contents) -> Self {
+        /// A frame that is too low shrinks the picture this far, rather than hide the workers.
+        const SCALE_MIN: f64 = 0.65;
         let scale = (width / FULL_SIZE.0).min(height / FULL_SIZE.1).clamp(1.0, SCALE_MAX);
+        let layout = Self::scaled((width, height), scale, contents);
+        match (height - 2.0) / layout.bounds.h {
+            share if share < 0.99 => Self::scaled((width, height), share.max(SCALE_MIN), contents),
+            _ => layout,
+        }
+    }
+
+    fn scaled((width, height): (f64, f64), scale: f64, contents: Contents) -> Self {
         let is_narrow = width < NARROW;
         let (gutter, margin) = if is_narrow { (6.0, 6.0) } else { (102.0, 8.0) };
         let masters = contents.masters.max(1) as f64;
