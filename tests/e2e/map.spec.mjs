@@ -135,7 +135,7 @@ wait 20s`;
 
 /** Returns the rules of a map that must also show `required`: selectors, or further rules. */
 const rules = (required = []) => [
-  inView(".map__chassis"),
+  inView(".map__chassis, .masters__chassis"),
   inView(".map .pod-card", 0),
   apart(".map__node .pod-card", ".map__disc, .map__chassis"),
   inside(".map__node .pod-card", ".map__room"),
@@ -164,7 +164,7 @@ const subjects = {
   "stuck-update": { 3: [note(/Image/)] },
   "lost-master": {
     1: [".masters__crown"],
-    2: [".masters__crown", ".masters__room--off"],
+    2: [".masters__crown", ".masters__room.masters--off"],
   },
 };
 

@@ -273,7 +273,8 @@ test("if a stored build has lost a file that the host no longer has, the error p
 
 test("a refused request is repeated, a lasting failure is reported, and the next attempt goes on from there", ({ browser }) => {
   const files = copyBuild();
-  const [refusedOnce, broken] = readdirSync(join(files, "offline"));
+  // The worker names the packs in the order in which it asks for them.
+  const [refusedOnce, broken] = readFileSync(join(files, "service-worker.js"), "utf8").match(/pack-\w+\.bin/g);
   const refusals = { [refusedOnce]: 1, [broken]: Infinity };
   const connection = { send: (response, file) => response.end(refusals[response.req.url.split("/").pop()]-- > 0 ? "Too many requests" : file) };
   const body = async (server, open) => {

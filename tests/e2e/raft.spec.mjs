@@ -60,7 +60,7 @@ test("the tab opens a sandbox beside the user's cluster, where Next follows a he
     assert.ok((await controls.count()) <= 25, String(await controls.allInnerTexts()));
     await page.locator(".button--primary:visible").click();
     const heartbeat = await stepUntil(page, /resets/);
-    await see(page, '.ring__message[data-look="response"]', "heartbeat ok");
+    await see(page, '.ring__message[data-look~="response"]', "heartbeat ok");
     assert.equal(await page.locator(".member[data-acts]").count(), 1);
     await page.locator("#time-back").click();
     await see(page, ".caption__text", heartbeat[heartbeat.length - 2]);
