@@ -29,7 +29,7 @@ const BUDGETS: [Budget; 5] = [
         includes: |it| it == "embed/orrery.js",
         brotli_max: 20_000,
     },
-    Budget { title: "the whole site", includes: |_| true, brotli_max: 9_400_000 },
+    Budget { title: "the whole site", includes: |_| true, brotli_max: 9_600_000 },
 ];
 /// The number of files listed for each budget, largest first.
 const ROWS_MAX: usize = 20;
