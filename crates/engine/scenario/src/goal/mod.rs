@@ -41,6 +41,8 @@ pub struct Goal {
     /// The exact number of matches required; `None` means at least one.
     count: Option<usize>,
     target: GoalTarget,
+    /// Whether it is checked after every event, as `step until` asks.
+    is_exact: bool,
 }
 
 /// The objects or members that a goal counts.
@@ -63,7 +65,11 @@ impl Goal {
 
     /// Returns the goal that no object has an `orrery.sim/` annotation which `script` lacks.
     pub(crate) fn no_other_annotations(script: &Script) -> Self {
-        Self { count: Some(0), target: GoalTarget::OtherAnnotations(KnownAnnotations::of(script)) }
+        Self {
+            count: Some(0),
+            target: GoalTarget::OtherAnnotations(KnownAnnotations::of(script)),
+            is_exact: false,
+        }
     }
 
     /// Lets such a goal also allow the annotations that these texts name.
@@ -80,7 +86,7 @@ impl Goal {
     ) -> Result<Self, ScriptError> {
         let mut objects = ObjectFilter::of(tokens.require(OBJECT)?, is_custom)?;
         objects.field = Some((tokens.require("a field")?.text.to_owned(), String::new()));
-        Ok(Self { count: None, target: GoalTarget::Objects(objects) })
+        Ok(Self { count: None, target: GoalTarget::Objects(objects), is_exact: false })
     }
 
     /// Parses a goal. `is_custom` tells whether a name is that of a custom kind.
@@ -105,7 +111,7 @@ impl Goal {
             true => GoalTarget::Members(MemberFilter::parse(token, tokens, topology)?),
             false => GoalTarget::Objects(ObjectFilter::parse(token, tokens, is_custom)?),
         };
-        Ok(Self { count, target })
+        Ok(Self { count, target, is_exact: false })
     }
 
     pub fn is_met(&self, cluster: &Cluster) -> bool {
@@ -167,6 +173,15 @@ impl Goal {
     /// only until the next message.
     pub fn is_of_members(&self) -> bool {
         matches!(self.target, GoalTarget::Members(_))
+    }
+
+    /// Returns the goal with a check after every event.
+    pub(crate) fn exact(self) -> Self {
+        Self { is_exact: true, ..self }
+    }
+
+    pub(crate) fn is_checked_after_every_event(&self) -> bool {
+        self.is_exact || self.is_of_members()
     }
 }
 

@@ -317,6 +317,9 @@ impl Reader {
             "goal" | "until" | "ask" | "keep" | "always" | "hold" | "also" | "wrong" | "then" => {
                 self.task_directive(name, tokens)?
             }
+            "step" if tokens.clone().next().is_some_and(|token| token.text == "until") => {
+                self.step_until(tokens)?
+            }
             "back" if tokens.clone().next().is_some_and(|token| token.text == "to") => {
                 self.back_to(tokens)?
             }

@@ -76,6 +76,15 @@ impl Reader {
         Ok(Action::Tell)
     }
 
+    /// Parses `step until CONDITION`, which stops at the very event that makes it true.
+    pub(super) fn step_until(&mut self, tokens: &mut Tokens<'_>) -> Result<Action, ScriptError> {
+        let until = tokens.require("until")?;
+        match self.task_directive(until, tokens)? {
+            Action::Await(goal) => Ok(Action::Await(goal.exact())),
+            _ => Err(until.error("`step until` takes a condition on objects, not a command")),
+        }
+    }
+
     /// Ends the last lesson step with the step that waits for its task or reads its answer.
     pub(super) fn conclude_lesson_step(&mut self) {
         let Some(step) = self.lesson_steps.last().filter(|step| step.is_exercise()) else { return };

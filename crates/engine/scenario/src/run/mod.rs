@@ -400,11 +400,10 @@ impl ScriptRunner {
         };
     }
 
-    /// Advances time until the awaited goal is met, checking it at `next_poll`. Goals on etcd
-    /// members are checked after every event.
+    /// Advances time until the goal is met, checking it at `next_poll` or after every event.
     fn wait_for(&mut self, until: Time, next_poll: Time, events_max: u64) {
         let Some(goal) = &self.awaited else { return };
-        if goal.is_of_members() {
+        if goal.is_checked_after_every_event() {
             for _ in 0..events_max {
                 if goal.is_met(self.session.cluster()) {
                     return self.state = RunState::Idle;
