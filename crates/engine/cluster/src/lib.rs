@@ -131,7 +131,7 @@ pub use external_clients::{ExternalEvent, ExternalPayload, LINES_MAX, Outside};
 #[doc(hidden)]
 pub use logins::{kind::LOCAL_STORAGE, shell_word};
 pub use logs::{LogLine, LogStore, Search};
-pub use origin::{Origin, Writer, led_to, request_for};
+pub use origin::{Origin, Writer, etcd_client_for, led_to, request_for};
 pub use record::{Record, is_high_churn};
 #[doc(hidden)]
 pub use session::run_of;
@@ -141,6 +141,8 @@ pub use session::{
 pub use sink::Sink;
 pub use summary::{PayloadSummary, StoreVerb, Summary};
 pub use topology::{Component, Topology, port};
+#[doc(hidden)]
+pub use traffic::Way;
 #[doc(hidden)]
 pub use traffic::steady;
 pub use traffic::{CallError, Hop};

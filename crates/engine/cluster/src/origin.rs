@@ -89,6 +89,14 @@ pub fn request_for(write: &Entry, records: &Records) -> Option<RecordId> {
     trace_back(write, records).find(|(_, record, _)| is_request(record)).map(|(id, ..)| id)
 }
 
+/// Returns the client that sent a write to etcd: an API server, or whoever ran `etcdctl`.
+pub fn etcd_client_for(write: &Entry, records: &Records) -> Option<Address> {
+    trace_back(write, records).find_map(|(_, record, _)| match &record.payload {
+        Record::Message(Summary { from, said: PayloadSummary::Store(..), .. }) => Some(*from),
+        _ => None,
+    })
+}
+
 /// Walks from a write back to its request and on to that request's causes. Yields each record and
 /// whether the walk has passed the request.
 fn trace_back<'a>(

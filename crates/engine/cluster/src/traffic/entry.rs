@@ -99,6 +99,12 @@ impl Cluster {
         self.traffic_view().service_endpoints(service, port, node)
     }
 
+    /// Returns the way of the packet that recorded this hop last, if that was recent.
+    #[doc(hidden)]
+    pub fn way_ending_with(&self, hop: orrery_sim::RecordId) -> Option<super::Way> {
+        self.traffic.ways.ending_with(hop)
+    }
+
     /// Returns the steady traffic and its results.
     #[doc(hidden)]
     pub fn steady_traffic(&self) -> &SteadyTraffic {

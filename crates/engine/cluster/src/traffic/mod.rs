@@ -39,6 +39,7 @@ mod state;
 pub mod steady;
 mod tls;
 mod trace;
+mod ways;
 
 use std::net::Ipv4Addr;
 
@@ -46,6 +47,7 @@ pub use error::CallError;
 pub use hop::Hop;
 pub(crate) use request::RequestId;
 pub(crate) use state::Traffic;
+pub use ways::Way;
 
 use self::context::{DataPlane, View};
 use self::trace::CallTrace;

@@ -5,12 +5,12 @@
 //! answer, unless it is an endpoint of a Service. The address of a pod that is gone gives "No route
 //! to host" after 3 s.
 
-use std::net::Ipv4Addr;
+use std::net::{Ipv4Addr, SocketAddrV4};
 use std::sync::Arc;
 
 use super::hop::Hop;
 use super::local_endpoints::LocalListener;
-use super::{CallError, CallTrace, DataPlane, is_cluster_internal};
+use super::{CallError, CallTrace, DataPlane, Way, is_cluster_internal};
 use orrery_api::{Collection, HttpResponse, Object, Resource};
 use orrery_dns::Resolver;
 use orrery_network::{Flow, Protocol};
@@ -86,7 +86,28 @@ impl DataPlane<'_> {
         port: u16,
         trace: &mut CallTrace,
     ) -> Destination {
-        let flow = source.flow(to, protocol, port);
+        let before = trace.last;
+        let destination = self.find_destination(source, source.flow(to, protocol, port), trace);
+        if trace.last != before {
+            let addressed = || self.topology.host_at(to).unwrap_or(source.host);
+            let way = Way {
+                hop: trace.last,
+                dialed: SocketAddrV4::new(to, port),
+                node: trace.translation.map_or_else(addressed, |it| it.node),
+                destination: trace.translation.map(|it| SocketAddrV4::new(it.ip, it.port)),
+            };
+            self.traffic.ways.add(way);
+        }
+        destination
+    }
+
+    fn find_destination(
+        &mut self,
+        source: &PacketSource,
+        flow: Flow,
+        trace: &mut CallTrace,
+    ) -> Destination {
+        let Flow { to, protocol, .. } = flow;
         let Translation { ip, port, .. } = match trace.translation {
             Some(known) => known,
             None => match self.translate(source.host, flow, trace) {

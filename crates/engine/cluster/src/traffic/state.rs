@@ -29,6 +29,7 @@ pub(crate) struct Traffic {
     pub(super) connections: Connections,
     pub(super) steady: SteadyTraffic,
     pub(super) spans: SpanTrees,
+    pub(super) ways: super::ways::Ways,
     pub(super) pod_calls: PodCallCache,
     /// The Services that have been deleted. An assumed call to one fails, where any other address
     /// without a Service is taken to be outside the cluster.
