@@ -20,7 +20,7 @@ const addWorker = fileURLToPath(new URL("../../web/offline/add.mjs", import.meta
 /** A page of the build that is quick to open. */
 const MANUAL = "docs/";
 /** A file whose name is the same in every build. */
-const SHEET = "lazy/map.css";
+const SHEET = "lazy/map-view.css";
 /** Longer than the page waits, after its cluster is up, before it registers the worker. */
 const REGISTRATION_MS = 2500;
 /** The most requests that the offline copy may cost. */
@@ -260,7 +260,7 @@ test("if a stored build has lost a file that the host no longer has, the error p
     await first.evaluate(async (key) => (await caches.open((await caches.keys())[0])).delete(key), key);
     publish(server, files);
 
-    const tab = await open("", undefined, [/\/map\.css$/]);
+    const tab = await open("", undefined, [/\/map-view\.css$/]);
     await updateNotice(tab).waitFor();
     const advice = await tab.locator("#download-error").innerText();
     assert.match(advice, /press Update/);

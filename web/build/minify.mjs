@@ -3,7 +3,7 @@
 //
 // The other HTML files hold examples, and stay readable.
 
-import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { extname, join } from "node:path";
 import { transformSync } from "esbuild";
 import { defaultTreeAdapter as tree, parse, serialize } from "parse5";
@@ -38,13 +38,28 @@ function minifyChildren(parent) {
   }
 }
 
+/**
+ * Joins the stylesheets that every visit loads into the first, which takes a third less to
+ * download. Returns the page with only that one listed.
+ * @param {string} html
+ */
+function joinStylesheets(html) {
+  const list = /(?<=<meta id="styles" content=")[^"]*/;
+  const names = list.exec(html)?.[0].split(" ") ?? [];
+  const files = names.map((name) => join(dir, "lazy", `${name}.css`));
+  writeFileSync(files[0], files.map((file) => readFileSync(file, "utf8")).join("\n"));
+  for (const file of files.slice(1)) rmSync(file);
+  return html.replace(list, names[0]);
+}
+
+const index = join(dir, "index.html");
+const page = parse(joinStylesheets(readFileSync(index, "utf8")));
+
 for (const name of readdirSync(dir, { recursive: true, encoding: "utf8" })) {
   const file = join(dir, name);
   if (extname(name) === ".js") writeFileSync(file, minify(readFileSync(file, "utf8"), { loader: "js", format: "esm" }));
   if (extname(name) === ".css") writeFileSync(file, minify(readFileSync(file, "utf8"), { loader: "css" }));
 }
 
-const index = join(dir, "index.html");
-const page = parse(readFileSync(index, "utf8"));
 minifyChildren(page);
 writeFileSync(index, serialize(page));
