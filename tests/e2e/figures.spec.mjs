@@ -13,13 +13,13 @@ const size = { width: 700, height: 420 };
 test("a figure's poster leads to its close-up, and an unknown name is explained", async () => {
   await playground.visit({ path: "embed/", query: { figure: "scheduler" }, size }, async (page) => {
     await see(page, "h1", "Inside the scheduler");
-    await see(page, ".poster__about", "node-1 is too small");
+    await see(page, ".poster__about", "A node is two bins");
     await page.waitForLoadState();
     assert.ok(await page.locator("img").evaluate((image) => image.naturalWidth > 600));
     await assertAccessible(page);
     await page.getByRole("link", { name: "Next (2 of 4) Loads 1." }).click();
-    await see(page, "[data-figure] .player__body", "Requests change the score");
-    await see(page, ".inside", "node-3");
+    await see(page, "[data-figure] .player__body", "The master has a taint");
+    await see(page, ".film", "Too little CPU");
   });
   for (const [lang, reason] of [
     ["en", "There is no figure with this name."],
@@ -32,6 +32,31 @@ test("a figure's poster leads to its close-up, and an unknown name is explained"
     });
   }
 });
+
+test("a choice answers without the engine, the figure comes to rest, and a command is a detour", () =>
+  playground.visit({ ...embedOf("scheduler"), size, paused: false, motion: "no-preference" }, async (page) => {
+    const from = playground.server.requests.length;
+    await page.locator(".player__next").click();
+    await page.getByRole("radio", { name: "1", exact: true }).press("ArrowLeft");
+    await see(page, ".film", "Pending");
+    await see(page, ".player__place", "2 / 2");
+    assert.deepEqual(playground.server.requests.slice(from).filter((path) => path.includes("engine-")), []);
+    const isEndless = () => document.getAnimations().some((it) => it.effect.getTiming().iterations === Infinity);
+    assert.equal(await page.evaluate(isEndless), false);
+    await page.locator(".terminal__input").fill("kubectl label node node-2 disk=ssd --overwrite");
+    await page.keyboard.press("Enter");
+    await see(page, ".caption", /web|node-2/);
+    await page.locator("#back-to-figure").click();
+    await see(page, ".player__body", "A node is two bins");
+  }));
+
+test("the gallery plays its figures in place, and its snippets have the site's address", () =>
+  playground.visit({ path: "docs/figures.html", paused: false }, async (page) => {
+    await page.locator("pre", { hasText: `src="${playground.server.url}embed/?figure=etcd"` }).waitFor();
+    assert.equal(await page.locator("pre", { hasText: "HOST" }).count(), 0);
+    const shown = await page.locator("iframe.live").evaluateAll((all) => all.map((it) => new URL(it.src).searchParams.get("figure")));
+    assert.deepEqual(new Set(shown), new Set(Object.keys(figures)));
+  }));
 
 test("each poster has the texts of its figure's first step", async () => {
   // Lines break where this machine's fonts make them.
@@ -52,7 +77,8 @@ test("a component opens from the map by keyboard, shows a refusal, and returns t
     await server.press("z");
     await page.getByText("Inside the API server").waitFor();
     await run(page, "kubectl get pods --as=jane");
-    await page.locator(".gate.inside--failed", { hasText: "Authorization" }).waitFor();
+    await see(page, ".film", "403 Forbidden");
+    await see(page, ".inside", "stops at the second gate");
     await assertAccessible(page);
     await page.locator("#close-up-back").press("Escape");
     await server.and(page.locator(":focus")).waitFor();

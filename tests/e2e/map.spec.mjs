@@ -101,7 +101,7 @@ test("a worker's programs stop and start across a reload, and the masters unfold
     const masters = page.locator(".masters");
     assert.equal(await page.locator(".map__mark .icon").count(), 1, "one crown");
     await page.locator("#map-masters").press("Enter");
-    await see(masters, ".masters__text", "리더");
+    await see(masters, ".drawing__text", "리더");
     await assertAccessible(page);
     await page.locator("#map-masters").press("Enter");
     await masters.first().waitFor({ state: "detached" });
@@ -112,7 +112,7 @@ test("a worker's programs stop and start across a reload, and the masters unfold
     await page.locator(".system-toggle").click();
 
     await run(page, "ssh master-2 poweroff");
-    await playUntil(page, masters.locator(".masters__text", { hasText: "전원 꺼짐" }));
+    await playUntil(page, masters.locator(".drawing__text", { hasText: "전원 꺼짐" }));
   }));
 
 test("a node names what fails on it, shows its requests when a pod does not fit, and is a table too", () => {
@@ -135,7 +135,7 @@ wait 20s`;
 
 /** Returns the rules of a map that must also show `required`: selectors, or further rules. */
 const rules = (required = []) => [
-  inView(".map__chassis, .masters__chassis"),
+  inView(".map__chassis, .drawing__chassis"),
   inView(".map .pod-card", 0),
   apart(".map__node .pod-card", ".map__disc, .map__chassis"),
   inside(".map__node .pod-card", ".map__room"),
@@ -163,8 +163,8 @@ const subjects = {
   },
   "stuck-update": { 3: [note(/Image/)] },
   "lost-master": {
-    1: [".masters__crown"],
-    2: [".masters__crown", ".masters__room.masters--off"],
+    1: [".drawing__crown"],
+    2: [".drawing__crown", ".drawing__room.drawing--off"],
   },
 };
 

@@ -34,10 +34,10 @@ test("a power switch runs its command, and the failover is told with its gaps", 
     await page.keyboard.press("ArrowDown");
     assert.equal(await page.evaluate(() => document.activeElement?.id), "map-apiserver-master-1");
     await page.locator("#power-master-3").press("Enter");
-    await playUntil(page, page.locator(".masters__text", { hasText: "dropped" }));
+    await playUntil(page, page.locator(".drawing__text", { hasText: "dropped" }));
     await printed(page, "Domain 'master-3' destroyed");
     await see(page, ".duties__lane--leader", /\d s without/);
-    assert.equal(await page.locator(".masters__crown").count(), 1);
+    assert.equal(await page.locator(".drawing__crown").count(), 1);
     await assertAccessible(page);
     await page.locator("#step-through").click();
     await see(page, ".caption", "The cluster has lost etcd’s leader");
@@ -61,7 +61,7 @@ test("a stored step leads inside etcd, to single messages, and to the Raft view"
     await page.locator("#inside-etcd").click();
     await see(page, ".caption", "asks the etcd member beside it");
     await assertLegible(page);
-    await see(page, ".masters__text", "ReplicaSet");
+    await see(page, ".drawing__text", "ReplicaSet");
     await page.locator("#single-messages").click();
     await see(page, ".caption", "The request of kubectl reaches");
     for (let step = 0; step < 4; step += 1) await page.locator("#time-next").click();
@@ -76,7 +76,7 @@ test("a figure's switch loads the engine, time runs, and a button leads back", (
     await see(page, ".player__body", "The power fails");
     await page.locator("#power-master-1").click();
     await see(page, ".caption", "lost its majority");
-    await see(page, ".masters__text", "no leader");
+    await see(page, ".drawing__text", "no leader");
     await page.locator("#back-to-figure").click();
     await see(page, ".player__body", "One leader, two Leases");
     await idle(page);

@@ -24,22 +24,20 @@ test("a Service opens from the map, and a request is followed hop by hop, also t
     await ready(page);
     await page.locator('.stored [data-kind="Service"][data-name="web"]').dblclick();
     await see(page, ".net__sheet", "3 of 3 ready");
-    assert.deepEqual(await violations(page, [inView(".net__sheet, .net .pod-card, .net__proxy", 8)]), []);
+    assert.deepEqual(await violations(page, [inView(".net__sheet, .drawing__part", 7)]), []);
     await button(page, "Send 20 requests").press("Enter");
     await see(page, ".ask", "20 requests, all succeeded");
     await pause(page);
-    const counts = await page.locator(".net__got").allInnerTexts();
-    assert.equal(counts.reduce((sum, count) => sum + Number(count), 0), 20);
+    const labels = await page.locator(".drawing__part").evaluateAll((all) => all.map((it) => it.ariaLabel));
+    assert.equal(labels.reduce((sum, label) => sum + Number(/, \D*(\d+)/.exec(label)?.[1] ?? 0), 0), 20);
 
     await page.locator(".ask").press("Enter");
-    const address = await page.locator(".net__pods--endpoints [data-hop] .net__ip").textContent();
-    await see(page, ".net__proxy[data-hop]", `picks ${address}`);
+    await see(page, ".film", /10\.244\.\d+\.\d+:80/);
     await assertAccessible(page);
     for (const hop of ["The packet reaches web-", "The rules on node-", "CoreDNS resolves web.default"]) {
       await page.locator("#time-back").click();
       await see(page, ".caption__text", hop);
     }
-    assert.equal(await page.locator(".net__proxy[data-hop]").count(), 0);
 
     await run(page, "kubectl set selector service web app=wbe; sleep 2; echo changed", /^changed$/);
     await press(page, "한국어");
@@ -48,10 +46,10 @@ test("a Service opens from the map, and a request is followed hop by hop, also t
     await see(page, ".ask", "요청 20개: 서비스 web의 셀렉터(app=wbe)");
     await pause(page);
     await page.locator(".ask", { hasText: "app=wbe" }).click();
-    await page.locator('.net__proxy[data-hop="stopped"]').waitFor();
+    await page.locator(".film .motion__stop").waitFor({ state: "attached" });
     await assertAccessible(page);
     await run(page, "kubectl set selector service web app=web; sleep 2");
-    await page.locator(".net__pods--endpoints .pod-card").nth(2).waitFor();
+    await page.locator('.drawing__part[aria-label^="web-"]').nth(2).waitFor();
     await page.locator("#network-back").press("Escape");
     await page.locator(".map").waitFor();
   }));
@@ -68,6 +66,6 @@ test("without a Service, a phone shows a node's rules, the cluster's DNS and an 
     await pause(page);
     await page.getByRole("combobox", { name: "Service" }).selectOption("kube-dns.kube-system");
     await see(page, ".net__sheet", "10.96.0.10");
-    assert.deepEqual(await violations(page, [inView(".net__sheet, .net__chassis", 4)]), []);
+    assert.deepEqual(await violations(page, [inView(".net__sheet, .drawing__part", 3)]), []);
     await assertAccessible(page);
   }));

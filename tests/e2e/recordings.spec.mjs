@@ -41,12 +41,12 @@ test("every recording steps to its end and back without the engine", async () =>
 });
 
 test("a command leaves a recording at its first, a middle and its last step", async () => {
-  for (const [step, pods] of [[1, "web"], [2, "api web"], [4, "api batch"]]) {
+  for (const [step, pods] of [[1, "1"], [3, "2"], [8, "1"]]) {
     const engine = hold(files.engineWasm);
-    await playground.visit({ ...embedOf("scheduler", { step, view: "placement,terminal" }), prepare: engine.prepare }, async (page) => {
+    await playground.visit({ ...embedOf("etcd", { step, view: "placement,terminal" }), prepare: engine.prepare }, async (page) => {
       await page.locator(".inside").waitFor();
       const text = await heading(page);
-      await page.locator(".terminal__input").fill("echo pods: $(kubectl get pods -o jsonpath='{.items[*].metadata.name}').");
+      await page.locator(".terminal__input").fill("echo pods: $(kubectl get deployment web -o jsonpath='{.spec.replicas}').");
       await page.keyboard.press("Enter");
       await notice(page).waitFor();
       await see(page, ".terminal__queued", "echo pods");
@@ -60,7 +60,7 @@ test("a command leaves a recording at its first, a middle and its last step", as
 
 test("after a failed download the steps still turn, and a retry shows what was clicked", async () => {
   const engine = outage(files.engineWasm, failures.aborted);
-  await playground.visit({ ...embedOf("deployment-rollout", { figure: "deployment-rollout" }), ...engine.options }, async (page) => {
+  await playground.visit({ ...embedOf("components", { figure: "components" }), ...engine.options }, async (page) => {
     const pod = page.locator(".pod__face").first();
     await pod.click();
     await page.locator("#download-error").waitFor();

@@ -21,8 +21,8 @@ async function share(page) {
 }
 
 /** Presses a button of the share dialog and returns the file that it saves. */
-async function saved(page, name) {
-  const download = page.waitForEvent("download");
+async function saved(page, name, options = {}) {
+  const download = page.waitForEvent("download", options);
   await page.getByRole("dialog").getByRole("button", { name, exact: true }).click();
   return readFileSync(await (await download).path());
 }
@@ -120,3 +120,16 @@ test("a lesson is saved as steps, an animation and a video, and stays where it w
     assert.match(String((await saved(page, "Video")).subarray(0, 64)), /ftyp|webm/);
     assert.deepEqual(await place(), before);
   }));
+
+test("a figure and a story of one's own are saved as animated GIFs", async () => {
+  for (const opened of ["example=across-nodes", link("cluster kubeadm\n$ kubectl create configmap a\nwait 1s\n")]) {
+    await playground.visit({ hash: opened, size: sizes.laptop, motion: "no-preference" }, async (page) => {
+      await share(page);
+      const gif = await saved(page, "Animated GIF", { timeout: 90_000 });
+      assert.equal(gif.toString("latin1", 0, 6), "GIF89a");
+      // Each frame begins with a graphic control extension.
+      const frames = gif.toString("latin1").split("\x00\x21\xf9\x04").length - 1;
+      assert.ok(frames >= 15, `${frames} frames`);
+    });
+  }
+});

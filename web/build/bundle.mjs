@@ -58,6 +58,7 @@ await Promise.all([
   bundle("editor/editor.js", "lazy/editor.js", contains("CodeMirror 6, MIT licence, (c) Marijn Haverbeke and others")),
   bundle("pictures/index.js", "lazy/pictures.js", contains(FFLATE)),
   bundle("pictures/video.js", "lazy/pictures-video.js", contains("Mediabunny, MPL-2.0, source at https://github.com/Vanilagy/mediabunny")),
+  bundle("pictures/gif.js", "lazy/pictures-gif.js", contains("modern-gif and modern-palette, MIT licence, (c) wxm")),
   bundle("scorm/index.js", "lazy/scorm.js", contains(`${FFLATE}; noble-hashes, MIT licence, (c) Paul Miller`)),
   bundle("embed/orrery.js", "embed/orrery.js"),
   bundleClassic("embed/orrery.js", "embed/orrery.classic.js"),

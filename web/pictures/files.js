@@ -3,6 +3,7 @@
 import { strToU8, zipSync } from "fflate";
 import { animate, HOLD } from "./animation.js";
 import { Definitions } from "./markup.js";
+import { sample } from "./scenes.js";
 import { Sheet } from "./sheet.js";
 import { capture, Refusal } from "./view.js";
 
@@ -84,6 +85,16 @@ export async function video(session, span, report) {
   if (!codec) throw new Refusal("noVideo");
   const { sheet, interval } = await record(session, span, Infinity, (done) => report(done / 2));
   return encoder.encode(sheet, { codec, interval, hold: HOLD }, (done) => report((1 + done) / 2));
+}
+
+/** @type {(session: Session, report: Report) => Promise<File>} */
+export async function gif(session, report) {
+  /** @type {typeof import("./gif.js")} */
+  const encoder = await Reflect.get(window, "orrery").load("./lazy/pictures-gif.js");
+  const restore = await session.hold();
+  const sampling = session.scenes().then((all) => sample(session, all, (done) => report(done / 2)));
+  const { sheet, delays } = await sampling.finally(restore);
+  return encoder.encode(sheet, delays, (done) => report((1 + done) / 2));
 }
 
 /** @type {(session: Session, report: Report) => Promise<File>} */

@@ -1,6 +1,6 @@
 // The picture controls of the Share dialog. `mount` is the bundle's whole interface.
 
-import { animation, markdown, steps, still, video } from "./files.js";
+import { animation, gif, markdown, steps, still, video } from "./files.js";
 import { Refusal } from "./view.js";
 
 /**
@@ -17,6 +17,13 @@ import { Refusal } from "./view.js";
  *   the session back.
  * @property {(time: number) => Promise<void>} seek
  * @property {(step: number) => Promise<void>} showStep
+ * @property {boolean} hasScenes Whether there is a lesson, a story or a close-up to play.
+ * @property {() => Promise<Scene[]>} scenes
+ */
+
+/**
+ * A beat, or a step's last frame.
+ * @typedef {{ isLast: boolean, show: () => Promise<void> }} Scene
  */
 
 /**
@@ -74,6 +81,8 @@ class Controls {
     );
     if (session.steps > 1)
       pictures.append(this.#action(texts.steps, () => this.#save(steps(session, this.#report))));
+    if (session.hasScenes)
+      pictures.append(this.#action(texts.gif, () => this.#save(gif(session, this.#report))));
     const spans = row(
       this.#action(texts.video, () => this.#save(video(session, this.#span(), this.#report))),
       this.#action(texts.animation, () =>

@@ -18,7 +18,7 @@ const OMITTED = `.centre__top, .button, .icon-button, .segmented, .tabs,
   .invitation, input[type="range"],
   .raft__tools, .app__hint,
   .large__search, .large__button, .dashboard__bar, .pod__zoom,
-  .app-card__calls, .pod__more,
+  .app-card__calls, .pod__more, .inside__head, .inside__sentence,
   details:not([open], .large__stand-ins)`;
 
 /** A failure that has a message for the user. `message` is the name of that text. */
@@ -32,6 +32,12 @@ function textOf(node) {
   if (display === "none") return "";
   const text = [...node.childNodes].map(textOf).join("");
   return display.startsWith("inline") ? text : ` ${text} `;
+}
+
+/** Returns the animations of the view that come to an end. */
+export function motions() {
+  const all = document.querySelector(".centre")?.getAnimations({ subtree: true }) ?? [];
+  return all.filter((it) => it.effect?.getComputedTiming().endTime !== Infinity);
 }
 
 /** @param {string} selector */
@@ -57,6 +63,9 @@ export function capture(session, definitions) {
   const shapes = trace(root, OMITTED, definitions);
   if (shapes.length === 0) throw new Refusal("noView");
   const caption = paragraphs(".player--narrated .player__body > p");
-  caption.push(...paragraphs(".caption__text, .centre__top .centre__note"));
+  const own = root.matches(".centre--inside") ? ".inside__sentence" : ".caption__text";
+  // A figure's step says what its close-up's sentence would.
+  if (caption.length === 0 || own === ".caption__text") caption.push(...paragraphs(own));
+  caption.push(...paragraphs(".centre__top .centre__note"));
   return { shapes, caption, ...session.describe() };
 }

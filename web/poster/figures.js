@@ -8,10 +8,10 @@ Object.assign(globalThis, {
         "클러스터의 컴포넌트",
       ],
       about: [
-        "The control plane decides what runs where. The workers run the pods, here one each.",
-        "컨트롤 플레인은 무엇을 어디에서 실행할지 결정합니다. 워커는 파드를 실행하며, 지금은 하나씩 맡고 있습니다.",
+        "The control plane decides what runs where, and the workers run the pods. `kubectl` talks only to the API server.",
+        "컨트롤 플레인은 무엇을 어디에서 실행할지 결정하고, 워커는 파드를 실행합니다. `kubectl`은 API 서버하고만 통신합니다.",
       ],
-      steps: 5,
+      steps: 6,
       isRecorded: true,
     },
     "command-to-pod": {
@@ -20,10 +20,10 @@ Object.assign(globalThis, {
         "명령 하나가 파드가 되기까지",
       ],
       about: [
-        "`kubectl` created only a Deployment. The controllers made its pod, the scheduler chose node-2, and the kubelet there started it.",
-        "`kubectl`은 디플로이먼트만 만들었습니다. 파드는 컨트롤러가 생성하고, 스케줄러가 node-2에 배정하고, kubelet이 실행했습니다.",
+        "`kubectl get pods` asks the API server, which has none of yours to list.",
+        "`kubectl get pods`로 API 서버에 물어보지만 사용자의 파드는 아직 없습니다.",
       ],
-      steps: 5,
+      steps: 6,
       isRecorded: true,
     },
     "api-server": {
@@ -32,8 +32,8 @@ Object.assign(globalThis, {
         "API 서버 내부",
       ],
       about: [
-        "The request for the pod `web` passed all five gates. Only then did etcd store it.",
-        "`web` 파드 생성 요청이 관문 5개를 모두 통과했습니다. 그런 뒤에야 etcd에 저장됩니다.",
+        "The request for a ConfigMap passes all five gates. Only then does etcd store it.",
+        "컨피그맵 생성 요청이 관문 5개를 모두 통과합니다. 그런 뒤에야 etcd에 저장됩니다.",
       ],
       steps: 5,
       isRecorded: true,
@@ -44,8 +44,8 @@ Object.assign(globalThis, {
         "스케줄러 내부",
       ],
       about: [
-        "`web` requests 2 CPUs: node-1 is too small, and the master has a taint. Of the other two, node-3 scores higher.",
-        "`web`은 CPU 2개를 요청하는데, node-1은 너무 작고 마스터에는 테인트가 있습니다. 남은 둘 중 node-3의 점수가 더 높습니다.",
+        "A node is two bins, and `web` is a block the size of its requests: 1 CPU. What other pods reserve is taken, even if unused.",
+        "노드는 통 두 개, `web`은 요청량(CPU 1개)만 한 블록입니다. 다른 파드가 예약한 양은 쓰지 않아도 차지합니다.",
       ],
       steps: 4,
       isRecorded: true,
@@ -56,8 +56,8 @@ Object.assign(globalThis, {
         "컨트롤러 내부",
       ],
       about: [
-        "The ReplicaSet was just scaled to 4 pods, and 2 exist. A controller’s job is to remove that difference.",
-        "방금 레플리카 수를 4로 늘렸고, 파드는 2개입니다. 이 차이를 없애는 것이 컨트롤러의 일입니다.",
+        "A controller watches, compares what is wanted with what is present, and acts. A new ReplicaSet wants 3 pods, and gets them.",
+        "컨트롤러는 감시하고, 목표와 현재를 비교하고, 조치합니다. 새 레플리카셋의 목표는 3개라서 파드 3개를 만듭니다.",
       ],
       steps: 4,
       isRecorded: true,
@@ -68,10 +68,10 @@ Object.assign(globalThis, {
         "etcd 내부",
       ],
       about: [
-        "The new ConfigMap `color` is a key under `/registry`. Each write gets the next revision of the whole store.",
-        "새 컨피그맵 `color`는 `/registry` 아래의 키 하나입니다. 쓰기마다 저장소 전체의 리비전이 올라갑니다.",
+        "One counter, the revision, numbers every write, also to the keys not drawn. Each row shows the number of its latest.",
+        "리비전이라는 카운터 하나가 생략된 키까지 모든 쓰기에 번호를 붙입니다. 각 행에는 마지막 쓰기의 번호가 있습니다.",
       ],
-      steps: 4,
+      steps: 6,
       isRecorded: true,
     },
     "kubelet-start": {
@@ -80,8 +80,8 @@ Object.assign(globalThis, {
         "kubelet 내부",
       ],
       about: [
-        "The kubelet accepted `web` and mounted its volumes. The runtime did the next three steps, and the kubelet reported the result.",
-        "kubelet이 `web`을 수락하고 볼륨을 마운트했습니다. 다음 세 단계는 런타임이 맡았고, 결과는 kubelet이 보고했습니다.",
+        "The kubelet mounts the volumes. The runtime makes a sandbox with an IP address, where the init container starts.",
+        "kubelet이 볼륨을 마운트합니다. 런타임이 IP가 있는 샌드박스를 만들고, 그 안에서 초기화 컨테이너가 시작됩니다.",
       ],
       steps: 4,
       isRecorded: true,
@@ -92,8 +92,8 @@ Object.assign(globalThis, {
         "노드 컨트롤러 내부",
       ],
       about: [
-        "Each kubelet sends a heartbeat every 10 seconds, but node-2 has lost power. It counts as Ready until 50 seconds have passed.",
-        "kubelet은 10초마다 하트비트를 보내는데, node-2는 전원이 꺼졌습니다. 그래도 50초가 지나기 전에는 Ready입니다.",
+        "Every 10 seconds each kubelet sends a heartbeat. The ring is how long the control plane will wait for node-1’s next.",
+        "kubelet은 10초마다 하트비트를 보냅니다. 고리는 컨트롤 플레인이 node-1의 다음 하트비트를 기다리는 시간입니다.",
       ],
       steps: 4,
       isRecorded: true,
@@ -104,8 +104,8 @@ Object.assign(globalThis, {
         "디플로이먼트의 롤아웃",
       ],
       about: [
-        "The image changed from `nginx:1.28` to `nginx:1.29`. A new ReplicaSet started one pod beside the three old ones.",
-        "이미지를 `nginx:1.28`에서 `nginx:1.29`로 바꿨습니다. 기존 파드 3개를 둔 채 새 레플리카셋이 파드 1개를 띄웠습니다.",
+        "One ReplicaSet keeps four pods of revision 1. The Service sends users’ requests only to pods that are ready.",
+        "레플리카셋 하나가 리비전 1의 파드 4개를 유지합니다. 서비스는 준비된 파드에만 요청을 보냅니다.",
       ],
       steps: 4,
       isRecorded: true,
@@ -116,8 +116,32 @@ Object.assign(globalThis, {
         "서비스의 종류",
       ],
       about: [
-        "The Service gives two pods one address, 10.96.0.80, which works only inside the cluster. The pod `client` called it and reached one of them.",
-        "서비스는 파드 2개에 클러스터 안에서만 통하는 주소 10.96.0.80을 줍니다. `client` 파드가 보낸 요청이 그중 하나에 도착했습니다.",
+        "A pod calls the Service `web`. CoreDNS answers with the cluster IP, an address that no pod and no machine has.",
+        "파드가 `web` 서비스를 호출합니다. CoreDNS는 클러스터 IP로 응답합니다. 어떤 파드나 머신에도 없는 주소입니다.",
+      ],
+      steps: 3,
+      isRecorded: true,
+    },
+    "across-nodes": {
+      title: [
+        "The pod network",
+        "파드 네트워크",
+      ],
+      about: [
+        "Each node gives its pods addresses from a range of its own. `client` calls the address of `far`.",
+        "노드는 자기 대역에서 파드에 IP를 나눠 줍니다. `client`가 `far`의 IP로 요청을 보냅니다.",
+      ],
+      steps: 3,
+      isRecorded: true,
+    },
+    "logs-and-metrics": {
+      title: [
+        "Where logs and metrics come from",
+        "로그와 메트릭은 어디에서 오는가",
+      ],
+      about: [
+        "The container prints a line. The runtime writes it into a log file on the pod’s own node.",
+        "컨테이너가 한 줄을 출력합니다. 런타임이 이를 파드가 있는 노드의 로그 파일에 기록합니다.",
       ],
       steps: 3,
       isRecorded: true,
@@ -152,8 +176,8 @@ Object.assign(globalThis, {
         "Raft를 거치는 쓰기",
       ],
       about: [
-        "etcd is three members, one on each master. Each hairline in their logs stands for routine entries, such as a Lease's renewal.",
-        "etcd는 마스터마다 하나씩 있는 멤버 세 개입니다. 로그의 가는 선은 Lease 갱신 같은 일상 항목입니다.",
+        "etcd is three members, one on each master. Their logs have only routine entries, drawn as hairlines. A read adds none.",
+        "etcd는 마스터마다 하나씩 있는 멤버 세 개입니다. 로그에는 가는 선으로 그린 일상 항목뿐이고, 읽기는 항목을 추가하지 않습니다.",
       ],
       steps: 6,
       isRecorded: true,
@@ -176,10 +200,10 @@ Object.assign(globalThis, {
         "첫 리더 선출",
       ],
       about: [
-        "The members have just started. Each waits for a random election timeout of one to two seconds. m3 timed out first and sends a PreVote to check whether it could win.",
-        "멤버들이 막 시작했습니다. 각자 1~2초 사이에서 무작위로 정한 선출 타임아웃만큼 리더를 기다립니다. m3의 타이머가 가장 먼저 만료되어, 사전 투표(PreVote)로 당선 가능성을 확인합니다.",
+        "Each log has only the three members (`conf`). Each member waits a random one to two seconds. m3 timed out first, and asks in a PreVote whether it could win.",
+        "로그에는 멤버 구성(`conf`) 3개뿐입니다. 각자 1~2초 사이에서 무작위로 정한 시간만큼 리더를 기다립니다. m3의 타이머가 가장 먼저 만료되어, 사전 투표(PreVote)로 당선 가능성을 확인합니다.",
       ],
-      steps: 3,
+      steps: 5,
       isRecorded: true,
     },
   },

@@ -1792,9 +1792,9 @@ Object.assign(globalThis, {
         "The control plane decides, and three programs on each worker carry it out.",
         "컨트롤 플레인이 결정하고, 워커마다 있는 프로그램 3개가 실행합니다.",
       ],
-      steps: 5,
+      steps: 6,
       view: "placement",
-      map: "1.1.0.1.1",
+      map: "1.1.0.0.1",
       isRecorded: true,
     },
     "command-to-pod": {
@@ -1804,11 +1804,11 @@ Object.assign(globalThis, {
       ],
       about: [
         "What each component does after kubectl creates a Deployment.",
-        "kubectl로 디플로이먼트를 만들면 각 컴포넌트가 무엇을 하는지 따라갑니다.",
+        "kubectl로 디플로이먼트를 만든 뒤 각 컴포넌트가 하는 일입니다.",
       ],
-      steps: 5,
+      steps: 6,
       view: "placement",
-      map: "1.1.0.0.1",
+      map: "1.1.1.0.0",
       isRecorded: true,
     },
     "api-server": {
@@ -1818,7 +1818,7 @@ Object.assign(globalThis, {
       ],
       about: [
         "A write passes five gates on its way to etcd, and any of them can refuse it.",
-        "쓰기 요청은 관문 5개를 지나야 etcd에 저장되며, 어느 관문에서든 거부될 수 있습니다.",
+        "쓰기 요청은 관문 5개를 지나 etcd에 저장되며, 어느 관문이든 요청을 거부할 수 있습니다.",
       ],
       steps: 5,
       view: "placement",
@@ -1832,11 +1832,11 @@ Object.assign(globalThis, {
       ],
       about: [
         "Filters rule out nodes, and the best score among the rest wins.",
-        "필터로 노드를 걸러 낸 뒤, 남은 노드 중 점수가 가장 높은 곳을 고릅니다.",
+        "필터가 노드를 걸러 내고, 남은 노드 중 점수가 가장 높은 노드를 고릅니다.",
       ],
       steps: 4,
       view: "placement",
-      map: "1.1.0.0.0.1",
+      map: "1.1.0.1.1.2.2",
       isRecorded: true,
     },
     "controller": {
@@ -1850,7 +1850,7 @@ Object.assign(globalThis, {
       ],
       steps: 4,
       view: "placement",
-      map: "1.1.0.1.1",
+      map: "1.1.0.1.2",
       isRecorded: true,
     },
     "etcd": {
@@ -1859,12 +1859,12 @@ Object.assign(globalThis, {
         "etcd 내부",
       ],
       about: [
-        "Each object is one key, and each write gets the next revision.",
-        "오브젝트는 키 하나로 저장되고, 쓰기마다 리비전이 올라갑니다.",
+        "Each object is one key, each write gets the next revision, and each change leaves as a watch event.",
+        "오브젝트마다 키가 하나 있고, 쓰기마다 다음 리비전이 붙고, 변경은 watch 이벤트로 나갑니다.",
       ],
-      steps: 4,
+      steps: 6,
       view: "placement",
-      map: "3.1.0.0.0-2",
+      map: "1.1.0.0.1",
       isRecorded: true,
     },
     "kubelet-start": {
@@ -1873,8 +1873,8 @@ Object.assign(globalThis, {
         "kubelet 내부",
       ],
       about: [
-        "The six steps from an assigned pod to a running one, and two that can hold it up.",
-        "배정된 파드가 실행되기까지의 6단계와, 도중에 멈추는 두 가지 경우를 봅니다.",
+        "The kubelet builds a pod up: volumes, sandbox and network, init containers, containers and probes.",
+        "kubelet은 볼륨, 샌드박스와 네트워크, 초기화 컨테이너, 컨테이너, 프로브 순서로 파드를 구성합니다.",
       ],
       steps: 4,
       view: "placement",
@@ -1888,11 +1888,11 @@ Object.assign(globalThis, {
       ],
       about: [
         "A lost node misses its heartbeats, becomes NotReady, and has its pod evicted.",
-        "하트비트가 끊긴 노드는 NotReady가 되고, 그 노드의 파드는 축출됩니다.",
+        "연결이 끊긴 노드는 하트비트가 멈추고, NotReady가 되고, 파드가 축출됩니다.",
       ],
       steps: 4,
       view: "placement",
-      map: "1.1.0.1.1-2",
+      map: "1.1.0.1.0",
       isRecorded: true,
     },
     "deployment-rollout": {
@@ -1901,8 +1901,8 @@ Object.assign(globalThis, {
         "디플로이먼트의 롤아웃",
       ],
       about: [
-        "A new ReplicaSet grows while the old one shrinks, so three pods are always ready.",
-        "새 레플리카셋이 늘어나는 만큼 이전 레플리카셋이 줄어, 파드 3개가 항상 준비되어 있습니다.",
+        "A new ReplicaSet grows while the old one shrinks, within the band that the strategy allows.",
+        "전략이 허용하는 범위 안에서 새 레플리카셋은 늘고 이전 레플리카셋은 줄어듭니다.",
       ],
       steps: 4,
       view: "placement",
@@ -1916,11 +1916,39 @@ Object.assign(globalThis, {
       ],
       about: [
         "ClusterIP, NodePort and LoadBalancer each add a way to reach the same pods.",
-        "ClusterIP, NodePort, LoadBalancer 순으로 같은 파드에 접근하는 경로가 하나씩 늘어납니다.",
+        "ClusterIP, NodePort, LoadBalancer는 같은 파드에 접근하는 방법을 하나씩 더합니다.",
       ],
       steps: 3,
       view: "network",
-      map: "1.1.0.1.2",
+      map: "1.1.0.2.1",
+      isRecorded: true,
+    },
+    "across-nodes": {
+      title: [
+        "The pod network",
+        "파드 네트워크",
+      ],
+      about: [
+        "Every pod has its own address, and reaches any other pod by that pod’s address.",
+        "파드마다 고유한 IP가 있고, 어느 노드의 파드에나 그 IP로 접속할 수 있습니다.",
+      ],
+      steps: 3,
+      view: "network",
+      map: "1.1.0.2.1",
+      isRecorded: true,
+    },
+    "logs-and-metrics": {
+      title: [
+        "Where logs and metrics come from",
+        "로그와 메트릭은 어디에서 오는가",
+      ],
+      about: [
+        "Both start on the pod’s node, and etcd keeps neither.",
+        "둘 다 파드가 있는 노드에서 생기며, etcd에는 저장되지 않습니다.",
+      ],
+      steps: 3,
+      view: "placement",
+      map: "1.1.0.1",
       isRecorded: true,
     },
     "losing-a-master": {
@@ -2035,7 +2063,7 @@ Object.assign(globalThis, {
         "There is no leader at first. One election timer expires, and the others vote.",
         "처음에는 리더가 없습니다. 타이머 하나가 먼저 만료되고 나머지 멤버가 투표합니다.",
       ],
-      steps: 3,
+      steps: 5,
       view: "raft",
       map: "3.3.0",
       isRecorded: true,

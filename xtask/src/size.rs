@@ -29,7 +29,7 @@ const BUDGETS: [Budget; 5] = [
         includes: |it| it == "embed/orrery.js",
         brotli_max: 20_000,
     },
-    Budget { title: "the whole site", includes: |_| true, brotli_max: 9_600_000 },
+    Budget { title: "the whole site", includes: |_| true, brotli_max: 9_800_000 },
 ];
 /// The number of files listed for each budget, largest first.
 const ROWS_MAX: usize = 20;
@@ -84,11 +84,13 @@ fn is_in_first_visit(name: &str) -> bool {
     !on_demand.iter().any(|prefix| name.starts_with(prefix))
 }
 
-/// Returns whether the embed of Figure 8, one of the longest recordings, downloads a file.
+/// Returns whether the embed of the rollout's figure, one of the longest recordings, downloads a
+/// file. It needs neither the first cluster nor its story.
 fn is_in_recorded_lesson(name: &str) -> bool {
-    let is_for_page = !name.starts_with("lazy/") || name.ends_with(".css");
+    let is_for_page =
+        !name.starts_with("lazy/") && !name.ends_with(".bin") || name.ends_with(".css");
     is_in_first_visit(name) && is_for_page
-        || name.ends_with("/figure-8.bin")
+        || name.ends_with("/deployment-rollout.bin")
         || name.ends_with("/glossary.ko.md.txt")
 }
 

@@ -25,6 +25,7 @@ use super::text::t;
 use super::widgets::Button;
 use crate::context::{context, feature_context};
 use orrery_i18n::{layout, overview};
+use orrery_view::subject::Subject;
 
 feature_context! {
     CentreContext {
@@ -52,8 +53,19 @@ pub fn CentrePanel() -> impl IntoView {
     let sheets =
         memo(move || cx.store.lesson.get().map(|it| it.sheets.clone()).unwrap_or_default());
     let has_sheets = distinct(move || sheets.with(|it| !it.all.is_empty()));
+    // A close-up has a sentence of its own, which gives way to that of a request or a detour.
+    let is_inside = distinct(move || match centre.get() {
+        _ if is_comparing.get() || crate::player::detour::is_under_way(cx.to()) => false,
+        Centre::App | Centre::Map => has_component.get(),
+        Centre::Network => !matches!(cx.selected.get(), Some(Subject::Request(_))),
+        Centre::Raft | Centre::Objects => false,
+    });
     view! {
-        <div class="centre" class:centre--noted=move || is_incomplete() || is_run.get() || has_sheets.get()>
+        <div
+            class="centre"
+            class:centre--inside=move || is_inside.get()
+            class:centre--noted=move || is_incomplete() || is_run.get() || has_sheets.get()
+        >
             <div class="centre__top">
                 <Show when=move || is_run.get()><RunBar/></Show>
                 <div class="centre__bar">

@@ -1,6 +1,8 @@
 //! The close-up of one pod or component, which takes the place of the map or of the App view.
 
 mod component;
+pub mod film;
+pub mod frame;
 mod zoom;
 
 use leptos::prelude::*;
@@ -32,6 +34,13 @@ feature_context! {
 pub struct CloseUpState {
     /// The `id` of the element from which the close-up was opened.
     opener: StoredValue<String>,
+    /// Changes when a close-up's film is to start again.
+    replays: RwSignal<u32>,
+}
+
+/// Starts the film of the open close-up again.
+pub fn replay(cx: CloseUpContext) {
+    cx.close_up.replays.update(|it| *it += 1);
 }
 
 /// The `id` of the button that closes the close-up.

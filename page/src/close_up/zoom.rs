@@ -7,6 +7,7 @@ use super::CloseUpContext;
 use crate::dom;
 use crate::icons::Icon;
 use crate::page::{Centre, LayoutPanel};
+use crate::widgets::Button;
 use crate::widgets::menu::{Group, Item};
 use orrery_i18n::pod_card as texts;
 use orrery_ui_model::intent::Intent;
@@ -15,10 +16,10 @@ use orrery_view::close_up::Component;
 use orrery_view::geometry::roving::MapKey;
 use orrery_view::subject::{ObjectId, Subject};
 
-/// Returns whether `subject` is a pod, a Service or a component that has a close-up.
+/// Returns whether `subject` is a pod, a Service, a workload or a component that has a close-up.
 fn is_zoomable(subject: &Subject) -> bool {
     match subject {
-        Subject::Object(id) => matches!(id.kind.as_str(), "Pod" | "Service"),
+        Subject::Object(id) => id.kind == "Pod" || Component::of_object(id).is_some(),
         Subject::Place(location) => Component::at(location).is_some(),
         _ => false,
     }
@@ -34,23 +35,26 @@ fn zoom_subject(cx: CloseUpContext, subject: &Subject) {
 
 /// Renders the zoom button of the Details header, if `subject` has a close-up.
 pub fn details_button(cx: CloseUpContext, subject: &Subject) -> Option<AnyView> {
-    is_zoomable(subject).then(|| zoom_button(cx, subject.clone(), Some("inspect-zoom")))
+    let subject = Some(subject.clone()).filter(is_zoomable)?;
+    let button = view! {
+        <Button id="inspect-zoom" icon="zoom-in" on_click=move |_| zoom_subject(cx, &subject)>
+            {move || texts::ZOOM[cx.lang.get()]}
+        </Button>
+    };
+    Some(button.into_any())
 }
 
-/// Renders the button that opens a close-up. Without an `id` it is that of a map's card,
-/// where the keyboard has a shortcut instead.
-pub fn zoom_button(cx: CloseUpContext, subject: Subject, id: Option<&'static str>) -> AnyView {
+/// Renders the button of a map's card that opens a close-up. The keyboard has a shortcut instead.
+pub fn zoom_button(cx: CloseUpContext, subject: Subject) -> AnyView {
     let label = move || texts::ZOOM[cx.lang.get()];
-    let class = if id.is_some() { "icon-button icon-button--small" } else { "pod__zoom" };
     view! {
         <button
             type="button"
-            id=id
-            class=class
-            tabindex=id.is_none().then_some("-1")
+            class="pod__zoom"
+            tabindex="-1"
             aria-label=label
             data-tip=label
-            data-key=id.is_none().then_some("Z")
+            data-key="Z"
             on:click=move |_| zoom_subject(cx, &subject)
         >
             <Icon name="zoom-in"/>
@@ -59,12 +63,12 @@ pub fn zoom_button(cx: CloseUpContext, subject: Subject, id: Option<&'static str
     .into_any()
 }
 
-/// Opens the close-up of a pod or a Service, and moves the focus into it.
+/// Opens the close-up of a pod, a Service or a workload, and moves the focus into it.
 pub fn zoom(cx: CloseUpContext, id: ObjectId) {
     if id.kind == "Service" {
         return crate::network::look_inside(cx.to(), id);
     }
-    open(cx, Intent::Zoom(Some(id)));
+    open(cx, Component::of_object(&id).map_or(Intent::Zoom(Some(id)), Intent::ZoomComponent));
 }
 
 /// Opens the close-up of a component, and moves the focus into it.

@@ -109,7 +109,9 @@ impl Context {
 
     /// Sends an intent to the engine and applies the resulting changes.
     pub fn send(self, intent: Intent) {
-        if self.mode.is_embed() && matches!(intent, Intent::Fault(_) | Intent::Raft(_)) {
+        let is_own = intent.is_command() && !matches!(intent, Intent::JsApi(_));
+        let is_fault = matches!(intent, Intent::Fault(_) | Intent::Raft(_));
+        if self.mode.is_embed() && (is_fault || is_own && crate::embed::is_figure()) {
             crate::player::detour::begin(self.to());
         }
         let is_persisted = intent.needs_save();

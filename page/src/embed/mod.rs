@@ -66,7 +66,7 @@ pub fn spares_terminal(cx: EmbedContext) -> bool {
 }
 
 /// Returns whether the poster of a named figure has opened this embed.
-fn is_figure() -> bool {
+pub fn is_figure() -> bool {
     !url::param("figure").is_empty()
 }
 

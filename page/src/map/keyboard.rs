@@ -14,7 +14,7 @@ use orrery_view::geometry::roving::{Direction, MapKey};
 
 /// What the arrow keys visit. The objects in etcd have a tab stop and keys of their own.
 const ITEMS: &str =
-    ".map :is(.map__part, .map__chassis, .pod__face), .masters__part, .app .pod__face";
+    ".map :is(.map__part, .map__chassis, .pod__face), .drawing__part, .app .pod__face";
 
 pub fn handle(cx: MapContext, event: &KeyboardEvent) {
     let focused = document().active_element().filter(|it| it.matches(ITEMS) == Ok(true));

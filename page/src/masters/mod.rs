@@ -66,11 +66,11 @@ pub fn picture(cx: MastersContext, size: RwSignal<(f64, f64)>, fold: Callback<()
         texts::summary(leader, view.plane.quorum.present, view.plane.quorum.voters).plain(lang)
     };
     view! {
-        <div class="masters" style=style role="group" aria-label=summary>
-            <svg class="masters__layer" aria-hidden="true" inner_html=markup(|it| &it.back)></svg>
-            <svg class="masters__layer" aria-hidden="true" inner_html=markup(|it| &it.road)></svg>
+        <div class="drawing masters" style=style role="group" aria-label=summary>
+            <svg class="drawing__layer" aria-hidden="true" inner_html=markup(|it| &it.back)></svg>
+            <svg class="drawing__layer" aria-hidden="true" inner_html=markup(|it| &it.road)></svg>
             {motion::layer(drawing.into(), NodeRef::new())}
-            <svg class="masters__layer masters__layer--front" aria-hidden="true" inner_html=markup(|it| &it.front)></svg>
+            <svg class="drawing__layer drawing__layer--front" aria-hidden="true" inner_html=markup(|it| &it.front)></svg>
             <button
                 type="button"
                 id="map-masters"

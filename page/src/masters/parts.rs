@@ -105,7 +105,7 @@ fn part(cx: MastersContext, item: Memo<Option<Item>>) -> AnyView {
     let subject = StoredValue::new(subject);
     let class = move || {
         let is_selected = cx.selected.get() == Some(subject.get_value());
-        dom::classes("masters__part", &[("round", is_round), ("selected", is_selected)])
+        dom::classes("drawing__part", &[("round", is_round), ("selected", is_selected)])
     };
     let label = move || item.get().map(|it| it.label);
     let open_menu = move |event| {
@@ -150,7 +150,7 @@ fn power_switch(
         <button
             type="button"
             id=id
-            class="masters__part masters__part--switch"
+            class="drawing__part drawing__part--switch"
             style=move || layout.with(|it| it.machines.get(at).map(|it| it.switch().style()))
             aria-label=label
             data-tip=move || format!("{}: {}", label(), power_command(&name.get_value(), is_off.get()))

@@ -3,8 +3,7 @@
 //! The engine computes it only while it is visible, and it appears once the engine has loaded.
 
 mod choice;
-mod nodes;
-mod pods;
+mod picture;
 mod requests;
 mod rules;
 mod service;
@@ -13,8 +12,8 @@ use leptos::prelude::*;
 use smol_str::SmolStr;
 use web_sys::KeyboardEvent;
 
+use super::close_up::frame::{Header, back_button, header, sentence};
 use super::derived::memo;
-use super::icons::Icon;
 use super::keys::press;
 use super::page::Centre;
 use super::text::t;
@@ -22,12 +21,10 @@ use crate::context::{context, feature_context};
 use orrery_i18n::{network as texts, pod_card};
 use orrery_ui_model::intent::Intent;
 use orrery_ui_model::keys::Area;
-use orrery_view::network::{NetworkView, PathHop, RequestPath};
-use orrery_view::subject::Subject;
-use orrery_view::walkthrough::current_step;
+use orrery_view::network::NetworkView;
 
 pub use choice::{NetworkState, look_inside};
-pub use rules::MatchedRules;
+pub use rules::{MatchedRules, button_id as rules_button};
 
 feature_context! {
     NetworkContext {
@@ -45,7 +42,6 @@ pub fn Network() -> impl IntoView {
     cx.send(Intent::Network(true));
     on_cleanup(move || cx.send(Intent::Network(false)));
     choice::follow(cx);
-    provide_context(Trace::new(cx));
     let expanded = RwSignal::new(None::<SmolStr>);
     let of_step = memo(move || cx.store.focus.with(|it| it.rules.clone()));
     Effect::new(move || expanded.set(Some(of_step.get()).filter(|node| !node.is_empty())));
@@ -71,27 +67,28 @@ pub fn Network() -> impl IntoView {
             Centre::App => pod_card::BACK_TO_APP,
             _ => pod_card::BACK_TO_MAP,
         };
-        let leave = move |_| choice::leave(cx, origin);
-        view! {
-            <button type="button" id=BACK class="button button--quiet" on:click=leave>
-                <Icon name="zoom-out"/><span>{move || label[cx.lang.get()]}</span>
-            </button>
-        }
+        let leave = Callback::new(move |_| choice::leave(cx, origin));
+        back_button(BACK, Signal::derive(move || label[cx.lang.get()]), leave)
     };
+    let head = Header {
+        symbol: Signal::stored("kube-proxy"),
+        title: Signal::derive(move || texts::TITLE[cx.lang.get()].to_owned()),
+        tools: view! { <choice::ServiceChoice/><service::SendButton/> }.into_any(),
+        back: origin.map(back).into_any(),
+    };
+    let words = network_memo(cx, move |view| {
+        orrery_ui_model::close_up::service::sentence(view, cx.lang.get())
+    });
     view! {
-        <section class="network" aria-label=t(&texts::TITLE) on:keydown=on_key>
+        <section class="inside network" aria-label=t(&texts::TITLE) on:keydown=on_key>
+            {header(cx.to(), head)}
             <div class="network__main">
-                <div class="network__bar">
-                    <h2>{t(&texts::TITLE)}</h2>
-                    <choice::ServiceChoice/>
-                    <service::SendButton/>
-                    {origin.map(back)}
-                </div>
                 <service::Service/>
-                <nodes::Nodes expanded=expanded/>
+                {picture::picture(cx, expanded)}
                 <rules::RulesPanel expanded=expanded/>
                 <requests::Requests/>
             </div>
+            {sentence(words)}
         </section>
     }
 }
@@ -105,46 +102,4 @@ where
     T: PartialEq + Send + Sync + 'static,
 {
     memo(move || cx.store.network.with(|view| read(view)))
-}
-
-/// How far the selected request has come.
-#[derive(Clone, Copy)]
-struct Trace {
-    path: Memo<Option<RequestPath>>,
-    /// The current step of the request's walkthrough.
-    now: Memo<Option<usize>>,
-}
-
-impl Trace {
-    fn new(cx: NetworkContext) -> Self {
-        let now = memo(move || {
-            let inspector = cx.store.inspector.get()?;
-            // A lesson's step shows the whole path.
-            if inspector.subject == Subject::Script {
-                return Some(usize::MAX);
-            }
-            let cursor = cx.store.clock.with(|clock| clock.cursor());
-            current_step(&inspector.walkthrough.as_ref()?.steps, cursor)
-        });
-        Self { path: network_memo(cx, |view| view.path.clone()), now }
-    }
-
-    /// Returns whether the trace has reached a step.
-    fn is_past(self, step: Option<usize>) -> bool {
-        step.zip(self.now.get()).is_some_and(|(step, now)| step <= now)
-    }
-
-    /// Returns the value of `data-hop` for a place, if the request has passed or stopped there.
-    fn mark(self, hop: PathHop, is_here: impl Fn(&RequestPath) -> bool) -> Option<&'static str> {
-        let path = self.path.get().filter(is_here)?;
-        if path.stopped_at == Some(hop) && self.is_past(path.end) {
-            return Some("stopped");
-        }
-        let has_passed = match hop {
-            PathHop::Client => true,
-            PathHop::Rules => self.is_past(path.rules),
-            PathHop::Target => self.is_past(path.arrival),
-        };
-        has_passed.then_some("passed")
-    }
 }

@@ -1,4 +1,4 @@
-//! The request list. The selected request is drawn on the nodes, hop by hop.
+//! The request list. The picture plays the selected request, hop by hop.
 
 use leptos::prelude::*;
 use web_sys::KeyboardEvent;
@@ -27,6 +27,11 @@ pub fn Requests() -> impl IntoView {
         let now = cx.store.clock.with(|clock| clock.time);
         requests.get().iter().map(|it| now.saturating_sub(it.at).as_secs()).collect::<Vec<u64>>()
     });
+    let rate = network_memo(cx, |view| view.users.as_ref().map(|it| it.rate));
+    let none = move || match rate.get() {
+        Some(rate) => orrery_i18n::close_up::service::users_unlisted(rate).plain(cx.lang.get()),
+        None => network::NO_REQUESTS[cx.lang.get()].to_owned(),
+    };
     // A row keeps its element, and so the focus, as requests are added.
     let rows = move || {
         let requests = requests.get();
@@ -39,7 +44,7 @@ pub fn Requests() -> impl IntoView {
         <section class="asked" aria-label=t(&network::REQUESTS)>
             <h3>{t(&network::REQUESTS)}</h3>
             <Show when=move || requests.with(Vec::is_empty)>
-                <p class="asked__none">{t(&network::NO_REQUESTS)}</p>
+                <p class="asked__none">{none}</p>
             </Show>
             <ol>{rows}</ol>
         </section>

@@ -1,9 +1,9 @@
-//! The Service in its close-up: its sheet, its name in DNS, and the button that tests it.
+//! The Service in its close-up: its sheet, and the button that tests it.
 
 use leptos::prelude::*;
 
 use super::NetworkContext;
-use super::{Trace, network_memo};
+use super::network_memo;
 use crate::context::context;
 use crate::derived::memo;
 use crate::icons::Icon;
@@ -25,7 +25,7 @@ pub fn Service() -> impl IntoView {
     let is_unreadable =
         network_memo(cx, |view| view.services.is_empty() && !view.columns.is_empty());
     let content = move || match service.get() {
-        Some(service) => (sheet(cx, &service), dns(&service.id)).into_any(),
+        Some(service) => sheet(cx, &service),
         None if is_unreadable.get() => view! {
             <div class="net__sheet net__sheet--none">
                 <h3>{t(&texts::UNREADABLE)}</h3>
@@ -53,6 +53,7 @@ fn sheet(cx: NetworkContext, service: &ServiceSheet) -> AnyView {
     let is_alias = service.kind == "ExternalName";
     let endpoints = texts::ready_of(service.ready, service.endpoints).text(lang);
     let facts = [
+        ("DNS", format!("{}.{}.svc.cluster.local", service.id.name, service.id.namespace)),
         (if is_alias { "CNAME" } else { "Cluster IP" }, service.address.to_string()),
         (texts::EXTERNAL[lang], service.external.join("\n")),
         (texts::PORTS[lang], service.ports.join("\n")),
@@ -73,20 +74,6 @@ fn sheet(cx: NetworkContext, service: &ServiceSheet) -> AnyView {
             <dl>{facts}{policies}</dl>
             {ingresses(cx, service.id.clone())}
         </div>
-    }
-    .into_any()
-}
-
-/// Renders CoreDNS with the Service's full name.
-fn dns(id: &ObjectId) -> AnyView {
-    let trace: Trace = expect_context();
-    let mark = move || trace.is_past(trace.path.get()?.lookup).then_some("passed");
-    view! {
-        <p class="net__dns" data-hop=mark>
-            <span class="map__disc net__disc"><Icon name="book"/></span>
-            <span><strong>"CoreDNS"</strong>" "{t(&texts::DNS_ROLE)}</span>
-            <span>{format!("{}.{}.svc.cluster.local", id.name, id.namespace)}</span>
-        </p>
     }
     .into_any()
 }

@@ -51,6 +51,10 @@ pub fn footer(cx: PlayerContext, state: PlayerState) -> Vec<AnyView> {
     if !cx.mode.is_interactive() && current + 1 < total {
         buttons.push(play_button("player-play", "icon-button--framed walkthrough__play"));
     }
+    if crate::embed::is_figure() && !cx.mode.is_interactive() {
+        let count = format!("{} / {total}", current + 1);
+        buttons.push(view! { <span class="player__place">{count}</span> }.into_any());
+    }
     match step.phase {
         Phase::Predicting => {
             buttons.push(next(
@@ -109,6 +113,9 @@ pub fn footer(cx: PlayerContext, state: PlayerState) -> Vec<AnyView> {
         }
         Phase::Done => {
             let keep = move || {
+                if crate::embed::is_figure() && !cx.mode.is_interactive() {
+                    return super::detour::begin(cx.to());
+                }
                 act(cx, PlayerAction::Leave);
                 cx.send(Intent::Play);
             };
@@ -120,7 +127,7 @@ pub fn footer(cx: PlayerContext, state: PlayerState) -> Vec<AnyView> {
 }
 
 fn back(cx: PlayerContext, state: PlayerState, current: usize) -> AnyView {
-    let go = move |_| navigate(cx, state, PlayerAction::GoTo(current.saturating_sub(1)));
+    let go = move |_| navigate(cx, state, state.go_to(current.saturating_sub(1)));
     view! {
         <button type="button" class="button player__previous" disabled={current == 0} on:click=go>
             {panels::STEP_BEFORE[cx.lang.get()]}

@@ -1,5 +1,6 @@
 //! The lesson player: narrated lessons and those with predictions and tasks, in the left column.
 
+mod choices;
 mod control;
 pub mod detour;
 mod footer;
@@ -41,7 +42,9 @@ pub struct PlayerState {
     /// The step, without its checks.
     step: Memo<Option<PlayerStep>>,
     checks: Memo<Vec<Option<CheckView>>>,
-    /// The index of the step, and the number of steps.
+    /// The lesson's steps that the reader goes through. A figure has others for another choice.
+    path: Memo<Vec<usize>>,
+    /// The step's index among those, and their number.
     position: Memo<(usize, usize)>,
     /// Whether this is a challenge of the running exam.
     in_exam: Memo<bool>,
@@ -52,6 +55,13 @@ pub struct PlayerState {
     is_moving: RwSignal<bool>,
     /// The position at which Next was last pressed after a task, and so may have asked.
     asked_at: StoredValue<Option<(usize, usize)>>,
+}
+
+impl PlayerState {
+    /// Returns the action that goes to a place on the path.
+    fn go_to(self, place: usize) -> PlayerAction {
+        PlayerAction::GoTo(self.path.with_untracked(|it| it.get(place).copied().unwrap_or(0)))
+    }
 }
 
 /// The element that scrolls.
@@ -119,7 +129,11 @@ pub fn Player() -> impl IntoView {
     let state = PlayerState {
         step: part(cx, |view| Some(PlayerStep { checks: Vec::new(), ..view.step.clone() })),
         checks: part(cx, |view| view.step.checks.clone()),
-        position: part(cx, |view| (view.current, view.total)),
+        path: part(cx, PlayerView::steps),
+        position: part(cx, |view| {
+            let steps = view.steps();
+            (steps.iter().position(|it| *it == view.current).unwrap_or(0), steps.len())
+        }),
         in_exam: part(cx, |view| view.is_exam),
         can_hand_in: part(cx, |view| view.is_graded && !view.is_exam && view.learner.is_empty()),
         guess: RwSignal::new(String::new()),
@@ -127,7 +141,9 @@ pub fn Player() -> impl IntoView {
         asked_at: StoredValue::new(None),
     };
     let title = part(cx, |view| view.title.clone());
-    let headings = part(cx, |view| view.headings.clone());
+    let headings = part(cx, |view| {
+        view.steps().into_iter().filter_map(|it| view.headings.get(it).cloned()).collect::<Vec<_>>()
+    });
     follow_step(cx, state, title);
     reveal_reason(state);
     panels::reveal_cited_output(cx);
@@ -142,7 +158,7 @@ pub fn Player() -> impl IntoView {
                         aria-current=(at == current).then_some("step")
                         aria-label=format!("{} {}", at + 1, lang.pick(heading))
                         data-tip=lang.pick(heading).clone()
-                        on:click=move |_| navigate(cx, state, PlayerAction::GoTo(at))
+                        on:click=move |_| navigate(cx, state, state.go_to(at))
                     >
                         {at + 1}
                     </button>
@@ -163,6 +179,7 @@ pub fn Player() -> impl IntoView {
             class="player"
             class:player--asking=is_asking
             class:player--narrated=is_narrated
+            class:player--odd=move || cx.store.lesson.get().is_some_and(|it| it.current % 2 == 1)
             aria-label=t(&course::PLAYER)
         >
             {head::head(cx, state, title)}
@@ -174,6 +191,7 @@ pub fn Player() -> impl IntoView {
             </div>
             {move || step::question(cx, state)}
             {control::control(cx)}
+            {choices::control(cx)}
             <div class="player__foot">{move || footer::footer(cx, state)}</div>
         </section>
     }

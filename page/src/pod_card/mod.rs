@@ -122,7 +122,7 @@ pub fn PodCard(
                 {move || has_details.get().then(|| card.containers())}
                 <span class="unseen">" "{label}</span>
             </button>
-            {move || (!is_tile.get()).then(|| zoom_button(cx.to(), object().into(), None))}
+            {move || (!is_tile.get()).then(|| zoom_button(cx.to(), object().into()))}
             {move || is_hovered.get().then(&more)}
         </div>
     }

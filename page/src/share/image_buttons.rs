@@ -43,6 +43,7 @@ fn labels(lang: Lang) -> JsValue {
         ("steps", texts::STEPS[lang]),
         ("video", texts::VIDEO[lang]),
         ("animation", texts::ANIMATION[lang]),
+        ("gif", texts::GIF[lang]),
         ("cancel", chrome::CANCEL[lang]),
         ("canceled", texts::CANCELED[lang]),
         ("saved", texts::SAVED[lang]),

@@ -6,6 +6,7 @@
 mod dialog;
 mod image_buttons;
 mod qr;
+mod scenes;
 mod session;
 mod tutorial;
 

@@ -9,7 +9,7 @@ use leptos::prelude::*;
 use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::Closure;
 
-use super::ShareContext;
+use super::{ShareContext, scenes};
 use crate::dom;
 use crate::embed::pane_of;
 use crate::page::{Centre, LayoutPanel};
@@ -50,6 +50,8 @@ pub fn new(workspace: Workspace) -> JsValue {
         promise(Box::pin(drawn(cx.to())))
     };
     dom::object(&[
+        ("hasScenes", (narrated.is_some() || scenes::has_story(cx.to())).into()),
+        ("scenes", function(Box::new(move |_| promise(Box::pin(scenes::list(cx.to())))))),
         ("from", from.as_secs_f64().into()),
         ("to", now.as_secs_f64().into()),
         ("steps", narrated.map_or(0, |lesson| lesson.total as u32).into()),
@@ -63,12 +65,12 @@ pub fn new(workspace: Workspace) -> JsValue {
 }
 
 /// Returns a JavaScript function of one optional number.
-fn function(body: Box<dyn Fn(f64) -> JsValue>) -> JsValue {
+pub(super) fn function(body: Box<dyn Fn(f64) -> JsValue>) -> JsValue {
     let call = move |number: JsValue| untrack(|| body(number.as_f64().unwrap_or_default()));
     Closure::<dyn Fn(JsValue) -> JsValue>::new(call).into_js_value()
 }
 
-fn promise(work: Pin<Box<dyn Future<Output = JsValue>>>) -> JsValue {
+pub(super) fn promise(work: Pin<Box<dyn Future<Output = JsValue>>>) -> JsValue {
     js_sys::futures::future_to_promise(async { Ok(work.await) }).into()
 }
 
@@ -79,7 +81,9 @@ fn describe(cx: ShareContext) -> JsValue {
     if let Some(lesson) = cx.store.lesson.get_untracked() {
         let heading = lesson.headings.get(lesson.current).map_or("", |it| lang.pick(it).as_str());
         let name = lang.pick(&lesson.title);
-        title = format!("{name} ({}/{}) {heading}", lesson.current + 1, lesson.total);
+        let steps = lesson.steps();
+        let place = steps.iter().position(|it| *it == lesson.current).unwrap_or(0);
+        title = format!("{name} ({}/{}) {heading}", place + 1, steps.len());
         title.retain(|char| char != '`');
     }
     let time = cx.store.clock.with_untracked(|clock| instant(clock.time));
@@ -102,7 +106,7 @@ fn link(workspace: Workspace) -> String {
 }
 
 /// Waits until the engine has done what was sent, and the view shows it.
-async fn drawn(cx: ShareContext) -> JsValue {
+pub(super) async fn drawn(cx: ShareContext) -> JsValue {
     let is_large = cx.store.is_large.get_untracked();
     let wanted = if is_large { FRAMES_TO_DRAW_LARGE } else { FRAMES_TO_DRAW };
     let mut idle_frames = 0;
@@ -118,6 +122,7 @@ async fn drawn(cx: ShareContext) -> JsValue {
 /// What seeking and a lesson's steps can change.
 struct Bookmark {
     clock: ClockView,
+    had_story: bool,
     was_playing: bool,
     was_paused_by_user: bool,
     selected: Option<Subject>,
@@ -138,6 +143,7 @@ async fn hold(cx: ShareContext) -> JsValue {
     drawn(cx).await;
     let bookmark = Rc::new(Bookmark {
         clock: cx.store.clock.get_untracked(),
+        had_story: untrack(|| cx.mode.is_replaying()),
         was_playing,
         was_paused_by_user,
         selected: cx.selected.get_untracked(),
@@ -152,6 +158,9 @@ async fn restore(cx: ShareContext, bookmark: Rc<Bookmark>) -> JsValue {
     let clock = &bookmark.clock;
     if cx.selected.get_untracked() != bookmark.selected {
         cx.send(Intent::Select(bookmark.selected.clone()));
+    }
+    if !bookmark.had_story {
+        crate::story::end(cx.to());
     }
     // Steps can share a position, and a position lasts until the next event. So each target is
     // tried until one gives both the position and the time.

@@ -80,7 +80,7 @@ function findTextFaults() {
   const isLeftOut = (element) =>
     element.matches(".map__note") && element.offsetTop >= (element.parentElement?.clientHeight ?? 0) - 2;
 
-  for (const root of document.querySelectorAll(".caption, .map, .masters, .ring")) {
+  for (const root of document.querySelectorAll(".caption, .map, .masters, .ring, .film")) {
     const walker = document.createTreeWalker(root, NodeFilter.SHOW_TEXT);
     for (let node = walker.nextNode(); node; node = walker.nextNode()) {
       const text = node.textContent?.trim();

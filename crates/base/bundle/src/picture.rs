@@ -23,6 +23,21 @@ pub const TAB: &str = "tab";
 /// The tabs of the Objects view, other than its tree.
 pub const TABS: [&str; 4] = ["tables", "usage", "logs", "cloud"];
 
+/// The word after `show` with which a lesson plays only some [`STAGES`] of a close-up.
+pub const STAGE: &str = "stage";
+
+/// The stages of the scheduler, of a request to a Service, of a controller and of telemetry.
+pub const STAGES: [&str; 14] = [
+    "request", "filter", "score", "bind", "lookup", "send", "forward", "reply", "watch", "compare",
+    "act", "collect", "ask", "answer",
+];
+
+/// The word after `show` with which a narrated lesson plays what travelled on the map.
+pub const BEATS: &str = "beats";
+
+/// The word after `show` that begins the steps for one value of a figure's control.
+pub const CHOICE: &str = "choice";
+
 /// The parts that `only` and `highlight` name.
 pub const PARTS: [&str; 27] = [
     "control-plane",
@@ -57,22 +72,51 @@ pub const PARTS: [&str; 27] = [
 /// What `zoom` has before the name of a component. No pod's name has a colon.
 pub const COMPONENT_PREFIX: &str = "component:";
 
-/// The components that `zoom` opens. `kubelet/NODE` names one kubelet.
-pub const COMPONENTS: [&str; 6] =
-    ["api-server", "scheduler", "replicaset-controller", "node-controller", "etcd", "kubelet"];
+/// The components that `zoom` opens, beside the [`CONTROLLERS`]. `kubelet/NODE` names one kubelet.
+pub const COMPONENTS: [&str; 7] = [
+    "api-server",
+    "scheduler",
+    "replicaset-controller",
+    "node-controller",
+    "etcd",
+    "kubelet",
+    "telemetry",
+];
+
+/// The controllers that `zoom` opens, each with the kind that it keeps. `/NAMESPACE/NAME` after one
+/// names an object.
+pub const CONTROLLERS: [(&str, &str); 8] = [
+    ("deployment-controller", "Deployment"),
+    ("replicaset-controller", "ReplicaSet"),
+    ("replication-controller", "ReplicationController"),
+    ("statefulset-controller", "StatefulSet"),
+    ("daemon-set-controller", "DaemonSet"),
+    ("job-controller", "Job"),
+    ("cronjob-controller", "CronJob"),
+    ("endpointslice-controller", "Service"),
+];
 
 /// Returns whether a value of `zoom` asks for a component that has no close-up.
 pub fn is_unknown_component(zoom: &str) -> bool {
-    zoom.strip_prefix(COMPONENT_PREFIX).is_some_and(|name| {
-        !COMPONENTS.contains(&name) && name.strip_prefix("kubelet/").is_none_or(str::is_empty)
-    })
+    let Some(name) = zoom.strip_prefix(COMPONENT_PREFIX) else { return false };
+    let is_controller = |name: &str| CONTROLLERS.iter().any(|(own, _)| *own == name);
+    let is_known = match name.split_once('/') {
+        None => COMPONENTS.contains(&name) || is_controller(name),
+        Some(("kubelet", node)) => !node.is_empty(),
+        Some((name, object)) => {
+            is_controller(name) && object.split_once('/').is_some_and(|(_, it)| !it.is_empty())
+        }
+    };
+    !is_known
 }
 
 /// Returns whether the text after `show` is about the picture, and names no view or object.
 pub fn is_setting(shown: &str) -> bool {
     match shown.split_once(' ') {
-        Some((name, _)) => [OUTPUT, FIELDS, RULES, TAB].contains(&name) || SETTINGS.contains(&name),
-        None => shown == EVERYTHING,
+        Some((name, _)) => {
+            [OUTPUT, FIELDS, RULES, TAB, STAGE, CHOICE].contains(&name) || SETTINGS.contains(&name)
+        }
+        None => shown == EVERYTHING || shown == BEATS,
     }
 }
 

@@ -413,7 +413,7 @@ impl ShownStep {
             Some(recap) => recap.clone(),
             None => beats[..over].to_vec(),
         };
-        let has_lanes = self.step.story().is_some();
+        let has_lanes = self.step.story().is_some() || !beats.is_empty();
         let running = beats.get(over).cloned();
         let controller = self.step.story().and_then(|it| it.controller.clone());
         Motion { done, running, controller, has_lanes, ..Motion::default() }

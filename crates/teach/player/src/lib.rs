@@ -18,6 +18,7 @@
 
 mod actions;
 mod check_texts;
+mod choices;
 mod drill;
 mod files;
 mod grading;

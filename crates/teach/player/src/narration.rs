@@ -5,7 +5,7 @@
 
 use smol_str::SmolStr;
 
-use super::{Origin, Player, Position, Record};
+use super::{Origin, Player, Position, Record, choices};
 use orrery_cluster::{Branch, BranchId, Command, Moment, Session};
 use orrery_scenario::{LessonStep, Script, ScriptRunner};
 use orrery_view::clock;
@@ -39,14 +39,15 @@ impl Player {
     /// Returns the steps of a narrated lesson for the time bar. Each names its branch.
     pub fn outline(&self, session: &Session) -> Option<Vec<Step>> {
         let start = session.cluster().config().start;
-        let step = |(step, record): (&LessonStep, &Record)| {
+        let step = |((step, record), choice): ((&LessonStep, &Record), usize)| {
             let Position { branch, moment, .. } = record.start;
             let heading = step.words.each_ref().map(|it| it.heading.as_str().into());
             let content = StepContent::Lesson(heading);
             let step = Step::new(moment.time.since(start), moment.position, content);
-            Step { branch: Some(clock::BranchId(branch as u32)), ..step }
+            Step { branch: Some(clock::BranchId(branch as u32)), choice, ..step }
         };
-        let steps = self.script.beats.iter().zip(&self.records).map(step);
+        let numbers = choices::numbers(&self.focuses());
+        let steps = self.script.beats.iter().zip(&self.records).zip(numbers).map(step);
         self.is_narrated.then(|| steps.collect())
     }
 
@@ -63,7 +64,11 @@ impl Player {
     /// Returns the step of a narrated lesson to which an action leads.
     pub fn target_of(&self, action: &PlayerAction) -> Option<usize> {
         match action {
-            PlayerAction::Next if self.is_narrated => Some(self.current + 1),
+            PlayerAction::Next if self.is_narrated => {
+                let path = choices::view(&self.focuses(), self.current).map(|(path, _)| path);
+                let ends_choice = path.is_some_and(|it| it.last() == Some(&self.current));
+                Some(if ends_choice { self.records.len() } else { self.current + 1 })
+            }
             PlayerAction::GoTo(step) if self.is_narrated => Some(*step),
             _ => None,
         }

@@ -35,7 +35,11 @@ impl Player {
         let outcomes = tasks.map(|(at, _)| self.records.get(at)?.outcome);
         let has_reached_end = !self.is_narrated && self.records.len() == steps.len();
         let is_over = has_reached_end && self.phase() == Phase::Done;
+        let choices = self.is_narrated.then(|| crate::choices::view(&self.focuses(), self.current));
+        let (path, choices) = choices.flatten().unzip();
         PlayerView {
+            path: path.unwrap_or_default(),
+            choices,
             id: self.origin.id.clone(),
             title: self.script.titles.clone(),
             headings: headings.map(|it| it.words.each_ref().map(|it| it.heading.clone())).collect(),

@@ -82,7 +82,6 @@ crate::texts! {
     PODS = "Pods", "파드";
     ALLOWED = "Access", "접근";
     NO_PROXY = "kube-proxy is not running", "kube-proxy 실행 안 됨";
-    DNS_ROLE = "resolves its name", "이름을 주소로 변환";
     forwards(name: &str) = "On the sender’s node, kube-proxy’s rules decide which endpoint gets a request for `{name}`.",
         "`{name}` 요청을 받을 엔드포인트는 보내는 쪽 노드의 kube-proxy 규칙이 정합니다.";
     no_match(labels: &str) =

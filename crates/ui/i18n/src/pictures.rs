@@ -6,6 +6,7 @@ crate::texts! {
     STEPS = "All steps (ZIP)", "모든 단계(ZIP)";
     VIDEO = "Video", "동영상";
     ANIMATION = "Animated SVG", "SVG 애니메이션";
+    GIF = "Animated GIF", "GIF 애니메이션";
     CANCELED = "You canceled, so the page saved nothing.", "취소했습니다. 파일을 저장하지 않았습니다.";
     SAVED = "Saved:", "저장한 파일:";
     WEBM = "This browser cannot encode H.264 for an MP4, and some slide programs do not play WebM.",

@@ -6,10 +6,12 @@
 
 use std::time::Duration;
 
-use orrery_view::walkthrough::Step;
+use orrery_view::walkthrough::{Step, StepContent};
 
 /// The least time that autoplay shows a step.
 pub const STEP_DURATION: Duration = Duration::from_secs(4);
+/// The same for a lesson's step, which has more words, and whose close-up moves for most of it.
+pub const LESSON_STEP_DURATION: Duration = Duration::from_secs(7);
 /// The least time that it rests on a step's last frame.
 const REST: Duration = Duration::from_millis(2200);
 
@@ -56,7 +58,7 @@ impl Pacer {
         self.beat = first.map(|_| 0);
         self.left = match first {
             Some(beat) => Some(beat.duration()),
-            None => self.is_autoplaying.then_some(STEP_DURATION),
+            None => self.is_autoplaying.then(|| least_duration(step)),
         };
     }
 
@@ -95,7 +97,14 @@ impl Pacer {
 
 fn rest(step: &Step) -> Duration {
     let moving: Duration = step.beats.iter().map(|beat| beat.duration()).sum();
-    STEP_DURATION.saturating_sub(moving).max(REST)
+    least_duration(step).saturating_sub(moving).max(REST)
+}
+
+const fn least_duration(step: &Step) -> Duration {
+    match step.content {
+        StepContent::Lesson(_) => LESSON_STEP_DURATION,
+        _ => STEP_DURATION,
+    }
 }
 
 #[cfg(test)]

@@ -22,6 +22,8 @@ pub mod caption;
 pub mod close_up;
 pub mod component_status;
 pub mod console;
+#[doc(hidden)]
+pub mod drawing;
 pub mod embed;
 pub mod grades;
 pub mod intent;

@@ -5,7 +5,9 @@ use smol_str::SmolStr;
 
 use crate::pod::{PodDisplayState, PodView};
 use crate::pod_card::ProbeKind;
-use orrery_bundle::picture::{EVERYTHING, OUTPUT, RULES, TAB, is_unknown_component};
+use orrery_bundle::picture::{
+    BEATS, CHOICE, EVERYTHING, OUTPUT, RULES, STAGE, TAB, is_unknown_component,
+};
 pub use orrery_bundle::picture::{PARTS, SETTINGS, is_setting};
 
 /// A part of the picture. Nodes and pods, with their names, are always drawn.
@@ -124,6 +126,15 @@ pub struct Focus {
     pub rules: SmolStr,
     /// The tab of the Objects view; empty for its tree.
     pub tab: SmolStr,
+    /// The stages that a close-up plays, or none for all.
+    #[doc(hidden)]
+    pub stages: Vec<SmolStr>,
+    /// Whether the map plays what travelled since the step before.
+    #[doc(hidden)]
+    pub has_beats: bool,
+    /// The value of a figure's control that the step belongs to, as `NAME: VALUE`; may be empty.
+    #[doc(hidden)]
+    pub choice: SmolStr,
 }
 
 impl Focus {
@@ -143,20 +154,25 @@ impl Focus {
             "zoom" => self.zoom = values.into(),
             RULES => self.rules = values.into(),
             TAB => self.tab = values.into(),
+            STAGE => self.stages = names.map(SmolStr::from).collect(),
+            CHOICE => self.choice = values.into(),
             OUTPUT => self.output.push(values.into()),
             _ => {}
         }
         Ok(())
     }
 
-    /// Goes on to a lesson step that has these `show` lines. The parts and the nodes stay until a
-    /// step changes them; all else lasts for one step.
+    /// Goes on to a lesson step that has these `show` lines. The parts, the nodes and the choice
+    /// stay until a step changes them; all else lasts for one step.
     pub fn enter_step(&mut self, shown: &[String]) {
         let nodes = std::mem::take(&mut self.nodes);
-        *self = Self { parts: self.parts.take(), nodes, ..Self::default() };
+        let choice = std::mem::take(&mut self.choice);
+        *self = Self { parts: self.parts.take(), nodes, choice, ..Self::default() };
         for line in shown {
             if line == EVERYTHING {
-                *self = Self::default();
+                *self = Self { choice: self.choice.clone(), ..Self::default() };
+            } else if line == BEATS {
+                self.has_beats = true;
             } else if let Some((setting, values)) = line.split_once(' ') {
                 // The script's parser has reported unknown names.
                 _ = self.set(setting, values);

@@ -44,6 +44,31 @@ pub struct PlayerView {
     pub is_exam: bool,
     /// The name of the learner whose hand-in this is; empty for the user's own attempt.
     pub learner: String,
+    /// The steps that a figure has with its present choice. Empty if it offers none.
+    #[doc(hidden)]
+    pub path: Vec<usize>,
+    #[doc(hidden)]
+    pub choices: Option<Choices>,
+}
+
+impl PlayerView {
+    /// Returns the steps that the reader goes through.
+    #[doc(hidden)]
+    pub fn steps(&self) -> Vec<usize> {
+        if self.path.is_empty() { (0..self.total).collect() } else { self.path.clone() }
+    }
+}
+
+/// The control of a figure.
+#[doc(hidden)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct Choices {
+    pub name: SmolStr,
+    /// Each value, with the step that choosing it leads to.
+    pub values: Vec<(SmolStr, usize)>,
+    pub chosen: usize,
+    /// Whether the step shown is one of the chosen value, and not one that all values share.
+    pub is_applied: bool,
 }
 
 /// A slider that sets one field of an object.

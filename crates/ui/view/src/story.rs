@@ -316,6 +316,8 @@ pub enum Deciding {
     OnlyOne,
     /// A random pick among tied nodes.
     Drawn,
+    /// What the pod prefers: node affinity, pod affinity, or no `PreferNoSchedule` taint.
+    Preferred,
 }
 
 /// The one-sentence explanation on the "Why" tab.

@@ -27,6 +27,8 @@ pub struct Step {
     pub locations: Vec<Location>,
     /// What travels, in order.
     pub beats: Vec<Beat>,
+    /// The number of the choice that it belongs to, or 0 if every choice has it. Those come first.
+    pub choice: usize,
 }
 
 /// The content of a step.
@@ -67,7 +69,8 @@ impl Step {
 
     /// Creates a step on the current branch, without locations or beats.
     pub fn new(at: Duration, position: u64, content: StepContent) -> Self {
-        Self { at, position, branch: None, content, locations: Vec::new(), beats: Vec::new() }
+        let locations = Vec::new();
+        Self { at, position, branch: None, content, locations, beats: Vec::new(), choice: 0 }
     }
 
     /// Returns the seek target that shows the step.
@@ -140,11 +143,23 @@ pub fn adjacent_step(steps: &[Step], cursor: StepCursor, back: bool) -> Option<u
     match (current_step(steps, cursor), back) {
         (None, true) => None,
         (None, false) => Some(0),
-        (Some(at), false) => Some(at + 1),
+        (Some(at), false) => Some(next_step(steps, at).unwrap_or(steps.len())),
         // From past a step, going back first returns to that step.
         (Some(at), true) if steps[at].position < cursor.position => Some(at),
-        (Some(at), true) => Some(at.saturating_sub(1)),
+        (Some(at), true) => Some(previous_step(steps, at)),
     }
+}
+
+/// Returns the step after one, unless that ends its choice. Shared steps lead to the first choice.
+pub fn next_step(steps: &[Step], at: usize) -> Option<usize> {
+    let choice = steps.get(at)?.choice;
+    (steps.get(at + 1)?.choice == choice || choice == 0).then_some(at + 1)
+}
+
+/// Returns the step before one, or the same if there is none.
+pub fn previous_step(steps: &[Step], at: usize) -> usize {
+    let leads_here = |it: &Step| it.choice == 0 || it.choice == steps[at].choice;
+    steps[..at].iter().rposition(leads_here).unwrap_or(at)
 }
 
 #[cfg(test)]
@@ -169,6 +184,14 @@ mod tests {
             |back| [4_u64, 5, 7, 9].map(|position| adjacent_step(&steps, position.into(), back));
         assert_eq!(adjacent(false), [Some(0), Some(1), Some(1), Some(2)]);
         assert_eq!(adjacent(true), [None, Some(0), Some(0), Some(0)]);
+    }
+
+    #[test]
+    fn each_choice_continues_the_shared_steps() {
+        let steps = [0, 1, 1, 2, 2].map(|choice| Step { choice, ..step(5) });
+        let all = [0, 1, 2, 3, 4];
+        assert_eq!(all.map(|at| next_step(&steps, at)), [Some(1), Some(2), None, Some(4), None]);
+        assert_eq!(all.map(|at| previous_step(&steps, at)), [0, 0, 1, 0, 3]);
     }
 
     #[test]

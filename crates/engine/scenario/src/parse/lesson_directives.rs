@@ -6,8 +6,8 @@ use crate::tokens::{Token, Tokens};
 use crate::translation::{Translation, markup_warning};
 use crate::{Action, Control, LessonStep, ScriptError, ShownFields, Task};
 use orrery_bundle::picture::{
-    COMPONENT_PREFIX, COMPONENTS, EVERYTHING, FIELDS, OUTPUT, PARTS, RULES, SETTINGS, TAB, TABS,
-    is_unknown_component,
+    BEATS, CHOICE, COMPONENT_PREFIX, COMPONENTS, CONTROLLERS, EVERYTHING, FIELDS, OUTPUT, PARTS,
+    RULES, SETTINGS, STAGE, STAGES, TAB, TABS, is_unknown_component,
 };
 
 /// Returns a warning for each line of a lesson's text with Markdown that is shown as plain text,
@@ -122,13 +122,33 @@ fn shown_setting(
     is_custom: &dyn Fn(&str) -> bool,
 ) -> Result<Option<String>, ScriptError> {
     match name.text {
-        EVERYTHING => return Ok(Some(EVERYTHING.to_owned())),
+        EVERYTHING | BEATS => return Ok(Some(name.text.to_owned())),
+        CHOICE => {
+            let first = tokens.clone().require("NAME: VALUE")?;
+            let choice = tokens.take_rest();
+            if !choice.contains(": ") {
+                return Err(first.error("expected `show choice NAME: VALUE`"));
+            }
+            return Ok(Some(format!("{CHOICE} {choice}")));
+        }
+        STAGE => {
+            tokens.clone().require("a stage")?;
+            let mut words = vec![STAGE];
+            while let Some(stage) = tokens.next() {
+                if !STAGES.contains(&stage.text) {
+                    return Err(stage.unknown("unknown stage", &STAGES));
+                }
+                words.push(stage.text);
+            }
+            return Ok(Some(words.join(" ")));
+        }
         "files" => return Ok(tokens.next().map(|file| format!("files {}", file.text))),
         "zoom" => {
             let target = tokens.require("a pod or a workload")?;
             if is_unknown_component(target.text) {
-                let names = COMPONENTS.map(|it| format!("{COMPONENT_PREFIX}{it}"));
-                let names = names.each_ref().map(String::as_str);
+                let all = COMPONENTS.into_iter().chain(CONTROLLERS.map(|(name, _)| name));
+                let names: Vec<String> = all.map(|it| format!("{COMPONENT_PREFIX}{it}")).collect();
+                let names: Vec<&str> = names.iter().map(String::as_str).collect();
                 return Err(target.unknown("unknown component", &names));
             }
             return Ok(Some(format!("zoom {}", target.text)));

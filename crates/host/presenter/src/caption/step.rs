@@ -52,13 +52,17 @@ fn button(step: &Step, is_last: bool) -> Option<CaptionButton> {
         return Some(CaptionButton::WhyNode(node.clone()));
     }
     let component = match step.locations.iter().find_map(Component::at) {
-        // Of the controllers, only that of ReplicaSets has a close-up.
-        Some(Component::ReplicaSetController) => {
+        // A controller is known by what it writes.
+        Some(Component::Controller(_)) => {
             let has = |kind: BeatKind| step.beats.iter().any(|it| it.kind == kind);
-            let counts_pods = content.objects.first().is_some_and(|it| it.kind == "Pod")
-                && has(BeatKind::Watch)
-                && has(BeatKind::Conclusion);
-            counts_pods.then_some(Component::ReplicaSetController)
+            let has_counted = has(BeatKind::Watch) && has(BeatKind::Conclusion);
+            match content.objects.first().map(|it| it.kind.as_str()) {
+                Some("Pod") if has_counted => Some(Component::controller("ReplicaSet")),
+                Some("ReplicaSet") => Some(Component::controller("Deployment")),
+                Some("EndpointSlice") => Some(Component::controller("Service")),
+                Some("Node") => Some(Component::NodeController),
+                _ => None,
+            }
         }
         None if !step.beats.is_empty() && content.recap.is_empty() && !content.is_failure => {
             Some(Component::Apiserver)

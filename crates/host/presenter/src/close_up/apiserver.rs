@@ -1,23 +1,18 @@
-//! The user's latest request on its way through the API server's gates, and the open watches.
+//! The user's latest request on its way through the API server's gates.
+//!
+//! Invariant: a gate refuses only if the server's trace or the status names it.
 
-use orrery_api::Resource;
 use orrery_apiserver::{self as apiserver, CompletedRequest, RequestInfo, Stage};
 use orrery_cluster::{Command, Component, PayloadSummary, Record, Session, Writer};
 use orrery_sim::RecordId;
-use orrery_view::close_up::{Effect, Inside, Progress, Request, Watcher};
-use orrery_view::stored::Gate;
-use orrery_view::subject::{Location, Part};
+use orrery_view::close_up::{Effect, Inside, Progress, Request};
 use smol_str::{SmolStr, format_smolstr};
 
-use super::newest_first;
-use crate::names::address_location;
-use crate::stored::exchange::{gate, is_relayed, target};
+use super::{Contents, Source, newest_first};
+use crate::stored::exchange::{is_relayed, target};
 
 /// Maximum number of responses and commands that are searched for a request.
 const SEARCHED_MAX: usize = 500;
-/// The clients whose watches are counted apart.
-const CLIENTS: [Part; 5] =
-    [Part::Scheduler, Part::Controllers, Part::Kubelet, Part::Proxy, Part::Host];
 
 /// A request, with the record of its response and the indexed one before that.
 #[derive(Clone, Copy)]
@@ -43,16 +38,12 @@ pub(super) fn needs(record: &Record, session: &Session) -> bool {
     }
 }
 
-pub(super) fn inside(session: &Session, ids: &[RecordId]) -> (bool, Inside) {
-    let cluster = session.cluster();
+pub(super) fn inside(source: Source<'_>, ids: &[RecordId]) -> Contents {
+    let session = source.cx.session;
     let answered = latest_requests(session, ids);
-    let latest = unanswered(session, ids, answered.first())
-        .or_else(|| subject(&answered).map(|it| (describe(it, session), it.request.what.resource)));
-    let (request, resource) = latest.unzip();
-    let is_stored = request.as_ref().is_some_and(|it| matches!(it.effect, Effect::Stored(_)));
-    let stored = resource.filter(|_| is_stored).map(Resource::stored);
-    let is_working = (0..cluster.topology().masters()).any(|at| cluster.apiserver(at).is_some());
-    (is_working, Inside::Apiserver(request, watchers(session, stored)))
+    let (record, request) = unanswered(session, ids, answered.first())
+        .or_else(|| subject(&answered).map(|it| (it.response, describe(it, session))))?;
+    Some((record, Inside::Apiserver(request)))
 }
 
 fn is_write(what: &RequestInfo) -> bool {
@@ -66,7 +57,7 @@ fn unanswered(
     session: &Session,
     ids: &[RecordId],
     before: Option<&Answered<'_>>,
-) -> Option<(Request, Resource)> {
+) -> Option<(RecordId, Request)> {
     let mut records = newest_first(session, ids);
     let (sent, record) = records.next()?;
     let Record::Message(message) = &record.payload else { return None };
@@ -81,14 +72,15 @@ fn unanswered(
     }
     let request = Request {
         user: before.map_or("kubectl".into(), |it| it.request.user.clone()),
-        action: action(what),
+        verb: what.verb.into(),
+        object: object(what),
         gates,
         changed_by: Vec::new(),
         effect: revision.map_or(Effect::UnderWay, Effect::Stored),
         code: None,
         message: SmolStr::default(),
     };
-    Some((request, what.resource))
+    Some((sent, request))
 }
 
 fn is_read(request: &CompletedRequest) -> bool {
@@ -130,21 +122,21 @@ fn subject<'a>(all: &[Answered<'a>]) -> Option<Answered<'a>> {
     all.iter().find(|it| is_denied(it.request) || !is_read(it.request)).or(all.last()).copied()
 }
 
-fn action(what: &RequestInfo) -> SmolStr {
-    let object = match target(what) {
-        Some(id) if id.name.is_empty() => what.resource.qualified().to_string(),
-        Some(id) => format!("{} {}", id.kind.to_ascii_lowercase(), id.name),
-        None => what.path.as_deref().unwrap_or_default().to_owned(),
-    };
-    format_smolstr!("{} {object}", what.verb)
+fn object(what: &RequestInfo) -> SmolStr {
+    match target(what) {
+        Some(id) if id.name.is_empty() => what.resource.qualified().to_string().into(),
+        Some(id) => format_smolstr!("{} {}", id.kind.to_ascii_lowercase(), id.name),
+        None => what.path.as_deref().unwrap_or_default().into(),
+    }
 }
 
 fn describe(answered: Answered<'_>, session: &Session) -> Request {
     let request = answered.request;
     let changed_by = request.stages.iter().flat_map(|it| it.changed_by.iter());
     Request {
-        user: request.user.clone(),
-        action: action(&request.what),
+        user: if request.code == 401 { SmolStr::default() } else { request.user.clone() },
+        verb: request.what.verb.into(),
+        object: object(&request.what),
         gates: gates(request),
         changed_by: changed_by.map(|it| SmolStr::new_static(it)).collect(),
         effect: match request.code {
@@ -175,54 +167,38 @@ fn reached(request: &CompletedRequest) -> Stage {
 }
 
 fn gates(request: &CompletedRequest) -> [Progress; 5] {
-    let reached = reached(request);
-    let refusal = (request.code >= 400).then(|| gate(&request.what, request.code, Some(request)));
-    // The number of gates that it has passed, and whether the next one refused it.
-    let (passed, is_refused) = match refusal {
-        None => (5, false),
-        Some(Gate::Authentication) => (0, true),
-        Some(Gate::Authorization) => (1, true),
-        Some(Gate::Admission) if reached < Stage::Validation => (2, true),
-        Some(Gate::Admission) => (4, true),
-        Some(Gate::Validation) => (3, true),
-        Some(Gate::Conflict) if reached >= Stage::ValidatingAdmission => (5, false),
-        Some(Gate::NotFound | Gate::Conflict) => (2, false),
-        Some(Gate::Other) if reached == Stage::Storage => (5, false),
-        Some(Gate::Other) => (1, false),
+    use Progress::{Failed, NotReached, Passed, Skipped, Unknown};
+    // The number of gates that it has passed, and what happened at the next one.
+    let (passed, next) = match (request.code, reached(request)) {
+        (..400, _) | (_, Stage::Storage) => (5, Passed),
+        (401, _) => (0, Failed),
+        // A read leaves no trace, and only authorization forbids one.
+        (403, _) if is_read(request) => (1, Failed),
+        (404, _) if is_read(request) => (2, Passed),
+        (_, Stage::Fairness) => (1, NotReached),
+        (_, Stage::Authorization) => (1, Failed),
+        // The object to change is missing, or has changed. No gate says that.
+        (404 | 409, Stage::Validation) => (2, Unknown),
+        (409, Stage::ValidatingAdmission) => (5, Passed),
+        (500.., _) | (_, Stage::Authentication | Stage::Audit) => (1, Unknown),
+        (_, Stage::MutatingAdmission) => (2, Failed),
+        (400 | 422, Stage::Validation) => (3, Failed),
+        (_, Stage::Validation) => (2, Unknown),
+        (_, Stage::ValidatingAdmission) => (4, Failed),
     };
-    // Any other failure may come before or after each gate.
-    let is_unknown = refusal == Some(Gate::Other) && reached != Stage::Fairness;
     let is_unused = |at: usize| match at {
         0 | 1 => false,
         _ if is_read(request) => true,
         // A body that cannot be decoded fails before admission.
-        2 => refusal == Some(Gate::Validation) && reached < Stage::MutatingAdmission,
+        2 => request.code == 400 && next == Failed,
         3 => request.what.verb.starts_with("delete"),
         _ => false,
     };
     std::array::from_fn(|at| match at {
-        _ if at == passed && is_refused => Progress::Failed,
-        _ if is_unused(at) && !(is_refused && at > passed) => Progress::Skipped,
-        _ if at < passed => Progress::Passed,
-        _ if is_unknown => Progress::Unknown,
-        _ => Progress::NotReached,
+        _ if at > passed && next == Failed => NotReached,
+        _ if at == passed && next == Failed => Failed,
+        _ if is_unused(at) => Skipped,
+        _ if at < passed => Passed,
+        _ => next,
     })
-}
-
-fn watchers(session: &Session, stored: Option<Resource>) -> Vec<Watcher> {
-    let cluster = session.cluster();
-    let topology = cluster.topology();
-    let mut all = Vec::from(CLIENTS.map(|part| Watcher { part, watches: 0, is_concerned: false }));
-    let servers = (0..topology.masters()).filter_map(|at| cluster.apiserver(at));
-    for (client, resource) in servers.flat_map(|it| it.watches()) {
-        let at = match address_location(client, topology) {
-            Location::Part(_, part) => CLIENTS.iter().position(|it| *it == part),
-            _ => None,
-        };
-        let watcher = &mut all[at.unwrap_or(CLIENTS.len() - 1)];
-        watcher.watches += 1;
-        watcher.is_concerned |= Some(resource) == stored;
-    }
-    all.retain(|it| it.watches > 0);
-    all
 }

@@ -1,21 +1,34 @@
 //! The close-up of a component, built from the records and the state of the moment shown.
 //!
+//! Each module fills one close-up. `writes` reads the history that several of them share.
+//!
 //! Invariant: it reads nothing while it is closed.
 
 mod apiserver;
-mod controllers;
+mod controller;
 mod etcd;
 mod kubelet;
+mod nodes;
+mod rollout;
 mod scheduler;
+mod telemetry;
+mod writes;
 
 use std::sync::Arc;
 
-use orrery_cluster::{BranchId, Record, Session};
+use orrery_api::Object;
+use orrery_api::types::Pod;
+use orrery_cluster::{BranchId, Cluster, Record, Session};
+use orrery_controllers::Manager;
 use orrery_protocol::host::Change;
 use orrery_sim::RecordId;
-use orrery_view::close_up::{Component, ComponentView};
+use orrery_view::close_up::{Component, ComponentView, Inside};
+use orrery_view::masters::PodMark;
+use orrery_view::pod::PodDisplayState;
+use orrery_view::subject::ObjectId;
 
 use crate::context::{Context, UPDATE_CYCLE};
+use crate::map::pods::{has_generated_name, status, workload};
 use crate::records::Entry;
 
 /// Maximum number of records that are remembered for a component.
@@ -26,12 +39,29 @@ const CYCLE: u64 = UPDATE_CYCLE / 2;
 #[derive(Default)]
 pub(crate) struct ComponentZoom {
     open: Option<(Component, Index)>,
+    placements: scheduler::Placements,
     sent: Option<Arc<ComponentView>>,
 }
+
+/// What a close-up is built from.
+#[derive(Clone, Copy)]
+struct Source<'a> {
+    cx: Context<'a>,
+    /// The object that the step or the selection is about. A close-up prefers it to the latest.
+    about: Option<&'a ObjectId>,
+}
+
+/// A close-up's contents, with the latest record in them.
+type Contents = Option<(RecordId, Inside)>;
 
 impl ComponentZoom {
     pub(crate) fn open(&mut self, component: Component) {
         self.open = Some((component, Index::default()));
+        self.placements = scheduler::Placements::default();
+    }
+
+    pub(crate) const fn is_open(&self) -> bool {
+        self.open.is_some()
     }
 
     pub(crate) fn close(&mut self) -> Option<Change> {
@@ -40,32 +70,78 @@ impl ComponentZoom {
     }
 
     /// Returns the close-up, if it has changed.
-    pub(crate) fn update(&mut self, cx: Context<'_>) -> Option<Change> {
-        let is_due = cx.is_urgent() || cx.frame % CYCLE == 2;
+    pub(crate) fn update(&mut self, cx: Context<'_>, about: Option<&ObjectId>) -> Option<Change> {
+        // A moment on the way of a seek would start the picture moving.
+        let is_due = (cx.is_urgent() || cx.frame % CYCLE == 2) && !cx.session.is_seeking();
         let (component, index) = self.open.as_mut().filter(|_| is_due)?;
+        let source = Source { cx, about };
         let session = cx.session;
-        let (is_working, inside) = match component {
+        let contents = match &*component {
             Component::Apiserver => {
-                apiserver::inside(session, index.read(session, apiserver::needs))
+                apiserver::inside(source, index.read(session, apiserver::needs))
             }
             Component::Scheduler => {
-                scheduler::inside(session, index.read(session, scheduler::needs))
+                self.placements.inside(source, index.read(session, scheduler::needs))
             }
-            Component::ReplicaSetController => {
-                controllers::replicas(session, index.read(session, controllers::needs))
-            }
-            Component::NodeController => controllers::nodes(session),
-            Component::Etcd => etcd::inside(session),
+            Component::Controller(id) if id.kind == "Deployment" => rollout::inside(source, id),
+            Component::Controller(id) => controller::inside(source, id),
+            Component::NodeController => nodes::inside(source),
+            Component::Etcd => etcd::inside(source),
             Component::Kubelet(node) => {
-                kubelet::inside(session, node, index.read(session, kubelet::needs))
+                kubelet::inside(source, node, index.read(session, kubelet::needs))
+            }
+            Component::Telemetry => {
+                telemetry::inside(source, index.read(session, apiserver::needs))
             }
         };
-        let view = ComponentView { component: component.clone(), is_working, inside };
+        let (record, inside) = contents.unwrap_or((RecordId::default(), Inside::Idle));
+        let is_working = is_working(session.cluster(), component, &inside);
+        let view =
+            ComponentView { component: component.clone(), is_working, record: record.0, inside };
         if self.sent.as_deref() == Some(&view) {
             return None;
         }
         self.sent = Some(Arc::new(view));
         Some(Change::Component(self.sent.clone()))
+    }
+}
+
+fn is_working(cluster: &Cluster, component: &Component, inside: &Inside) -> bool {
+    let mut masters = 0..cluster.topology().masters();
+    let has_kubelet =
+        |node: &str| cluster.topology().host(node).is_some_and(|it| cluster.kubelet(it).is_some());
+    match (component, inside) {
+        (Component::Apiserver | Component::Telemetry, _) => {
+            masters.any(|at| cluster.apiserver(at).is_some())
+        }
+        (Component::Scheduler, _) => {
+            masters.any(|at| cluster.scheduler(at).is_some_and(|it| it.work().is_some()))
+        }
+        (Component::Controller(_) | Component::NodeController, _) => manager(cluster).is_some(),
+        (Component::Etcd, _) => masters.any(|at| cluster.etcd(at).is_some()),
+        (Component::Kubelet(_), Inside::Kubelet(start)) => has_kubelet(&start.node),
+        (Component::Kubelet(node), _) => node.is_empty() || has_kubelet(node),
+    }
+}
+
+/// Returns the controller manager that leads.
+fn manager(cluster: &Cluster) -> Option<&Manager> {
+    let all = 0..cluster.topology().masters();
+    all.filter_map(|at| cluster.controller_manager(at)).find(|it| it.is_leading())
+}
+
+impl<'a> Source<'a> {
+    fn cluster(self) -> &'a Cluster {
+        self.cx.session.cluster()
+    }
+
+    /// Returns how the map draws a pod.
+    fn mark(self, object: &Object) -> PodMark {
+        let name = object.name();
+        let name = if has_generated_name(object) { &name[name.len() - 5..] } else { name };
+        let look = object.get::<Pod>().map_or(PodDisplayState::Ready, |it| status(object, it).0);
+        let owner = workload(object, self.cx.pictures.keys());
+        PodMark { name: name.into(), slot: self.cx.pictures.color_of(&owner), look }
     }
 }
 
@@ -81,7 +157,7 @@ struct Index {
 impl Index {
     /// Reads the new records, and returns the needed ones up to the moment shown.
     fn read(&mut self, session: &Session, needs: fn(&Record, &Session) -> bool) -> &[RecordId] {
-        if self.branch != session.active() {
+        if self.branch != session.active() || self.next > session.timeline().next_id() {
             *self = Self { branch: session.active(), ..Self::default() };
         }
         let new = session.timeline().retained_from(self.next);
@@ -98,4 +174,12 @@ fn newest_first<'a>(
     ids: &'a [RecordId],
 ) -> impl Iterator<Item = (RecordId, &'a Entry)> + Clone {
     ids.iter().rev().filter_map(|id| Some((*id, session.timeline().get(*id)?)))
+}
+
+/// Returns the message of an object's latest Event with this reason; empty if there is none.
+fn latest_warning(source: Source<'_>, object: &ObjectId, reason: &str) -> smol_str::SmolStr {
+    let events = source.cx.pictures.events_of(object);
+    let own = events.iter().filter(|it| it.body_value().at("reason").text() == reason);
+    let latest = own.max_by_key(|it| writes::last_revision(source.cluster(), it));
+    latest.map(|it| it.body_value().at("message").text().into()).unwrap_or_default()
 }

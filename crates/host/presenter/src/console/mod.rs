@@ -10,7 +10,7 @@ use std::collections::VecDeque;
 
 use smol_str::SmolStr;
 
-use orrery_cluster::{Cluster, Command, Session};
+use orrery_cluster::{BranchId, Cluster, Command, Session};
 use orrery_diagnosis::hints::{HintKind, RunHint, of_node_tool, unprinted};
 use orrery_i18n::{Lang, in_each};
 use orrery_protocol::host::Change;
@@ -205,6 +205,8 @@ struct ShellScreen {
     next: u64,
     /// The last line read.
     last: Option<terminal::Line>,
+    /// The branch on which it was read, and the number of branches then.
+    branch: (BranchId, usize),
     /// Lines read but not yet emitted.
     pending: VecDeque<Line>,
     /// The number of the first commands, which set a lesson up and are not shown.
@@ -229,7 +231,11 @@ impl ShellScreen {
     ) -> Vec<ConsoleChange> {
         let screen = shell.screen();
         let mut out = Vec::new();
-        if self.next > 0 && !self.continues(screen) {
+        // Another branch may end in the same line after other commands. A new one goes on here.
+        let branch = (session.active(), session.branches().len());
+        let has_switched = branch.0 != self.branch.0 && branch.1 == self.branch.1;
+        self.branch = branch;
+        if self.next > 0 && (has_switched || !self.continues(screen)) {
             out.push(ConsoleChange::Clear);
             self.pending.clear();
             self.examined = None;

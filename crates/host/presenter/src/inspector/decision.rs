@@ -102,7 +102,8 @@ pub(crate) fn deciding_factor(decision: &explain::Decision, chosen: &str) -> Dec
         Some("PodTopologySpread") => Deciding::Spread,
         Some("NodeResourcesBalancedAllocation") => Deciding::Balance,
         Some("ImageLocality") => Deciding::Image,
-        _ => Deciding::Emptiest,
+        Some("NodeResourcesFit") => Deciding::Emptiest,
+        _ => Deciding::Preferred,
     }
 }
 

@@ -274,6 +274,7 @@ fn in_brief(scene: &Scene, is_replayed: bool, lang: Lang) -> Option<[String; 2]>
 const fn reason(deciding: Deciding) -> Texts {
     match deciding {
         Deciding::Emptiest => brief::EMPTIEST,
+        Deciding::Preferred => brief::PREFERRED,
         Deciding::Spread => brief::SPREAD,
         Deciding::Balance => brief::BALANCE,
         Deciding::Image => brief::IMAGE,

@@ -131,7 +131,9 @@ impl Call {
     pub(crate) fn walkthrough(&self, cluster: &Cluster) -> WalkthroughView {
         let topology = cluster.topology();
         let target = self.target(cluster);
-        let host = topology.name(self.host);
+        // A request from outside meets the rules of the node that it enters.
+        let way = self.hops.iter().find_map(|it| cluster.way_ending_with(it.record));
+        let host = topology.name(way.map_or(self.host, |it| it.node));
         let mut steps: Vec<Step> = Vec::new();
         for timed in &self.hops {
             let content = hop_step(host, &timed.hop);

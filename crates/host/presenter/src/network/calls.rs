@@ -60,6 +60,7 @@ pub(crate) struct TimedHop {
     pub at: Duration,
     /// The first timeline position at which the hop is visible.
     pub position: u64,
+    pub record: RecordId,
     pub hop: Arc<Hop>,
 }
 
@@ -133,7 +134,7 @@ impl Calls {
         session: &Session,
     ) {
         let at = instant(session.cluster(), record.time);
-        let timed = TimedHop { at, position: record.position + 1, hop: hop.clone() };
+        let timed = TimedHop { at, position: record.position + 1, record: id, hop: hop.clone() };
         let call_id = match self.cause(record.causes.trigger, host, hop, session) {
             HopCause::Hop(call_id) => call_id,
             HopCause::Program { pod, before, run_id } => {

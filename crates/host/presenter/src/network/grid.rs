@@ -7,14 +7,13 @@ use orrery_cluster::{CallError, Hop, Session};
 use orrery_network_policy as cni;
 use orrery_sim::{RecordId, SharedSort, VecMap, VecSet};
 use orrery_view::network::{
-    Cell, Column, GridPod, NetworkView, NodeRules, PathHop, RequestOutcome, RequestPath,
-    RequestRow, RulesSync, ServiceSheet, columns, send_command,
+    Cell, Column, GridPod, Journey, NetworkView, NodeRules, RequestOutcome, RequestRow, Rewrite,
+    RulesSync, ServiceSheet, columns, send_command,
 };
 use orrery_view::order::natural;
 use orrery_view::picture::Picture;
 use orrery_view::pod::PodView;
 use orrery_view::subject::ObjectId;
-use orrery_view::walkthrough::{HopStep, StepContent};
 
 use super::call_view::CallTarget;
 use super::calls::{Call, Calls};
@@ -36,6 +35,8 @@ pub(super) struct GridBuilder<'a> {
     pub picture: &'a Picture,
     pub calls: &'a Calls,
     pub selected: Option<(RecordId, &'a Call)>,
+    /// The request that is drawn.
+    pub journey: Option<&'a Journey>,
     pub service: Option<&'a ServiceBackends>,
     pub backends: &'a [ServiceBackends],
     pub idle_clients: &'a [PodView],
@@ -54,25 +55,23 @@ impl<'a> GridBuilder<'a> {
         let callers = self.callers(&bursts);
         let endpoints = self.endpoints(&callers);
         let columns = self.columns(&callers, &endpoints);
-        let destination = self.selected.and_then(|(_, call)| destination(call));
-        let mut view = NetworkView {
+        let destination = self.journey.map(|it| it.target.clone());
+        NetworkView {
             clients: self.cells(&callers, self.caller(), &columns, &VecMap::new()),
             endpoints: self.cells(&endpoints, destination, &columns, &self.received(&bursts)),
             service: self.service.map(|service| self.sheet(service, &bursts)),
             services: self.backends.iter().map(|it| it.sheet.id.clone()).collect(),
             requests: self.requests(&bursts),
             columns,
-            path: None,
-            rules: Vec::new(),
-        };
-        view.path = self.selected.map(|(_, call)| self.path(call, &view));
-        view.rules = self.rules(rules_of, view.path.as_ref());
-        view
+            rules: self.rules(rules_of),
+            journey: self.journey.cloned(),
+            users: None,
+        }
     }
 
-    /// Returns the name of the pod that sent the selected request.
+    /// Returns the name of the pod that sent the request that is drawn.
     fn caller(self) -> Option<SmolStr> {
-        self.selected.and_then(|(_, call)| Some(call.caller.as_ref()?.name().into()))
+        self.journey.map(|it| it.client.clone())
     }
 
     fn position(self) -> u64 {
@@ -128,16 +127,17 @@ impl<'a> GridBuilder<'a> {
     fn columns(self, callers: &[PodView], endpoints: &[PodView]) -> Vec<Column> {
         let pods = endpoints.iter().chain(callers);
         let used: Vec<SmolStr> = pods.filter_map(|pod| pod.node.clone()).collect();
+        let on_path = self.journey.map(|it| self.nodes_of(it)).unwrap_or_default();
         let nodes: VecSet<SmolStr> =
-            used.iter().chain(self.picture.workers.keys()).cloned().collect();
+            used.iter().chain(&on_path).chain(self.picture.workers.keys()).cloned().collect();
         let mut nodes: Vec<SmolStr> = nodes.into_iter().collect();
         nodes.shared_sort_by(|one, other| natural(one, other));
-        let on_path = self.selected.map(|(_, call)| self.nodes_of(call)).unwrap_or_default();
         let mut shown = columns(&nodes, &used);
         if on_path.iter().any(|node| nodes.contains(node) && !shown.contains(node)) {
             shown = columns(&nodes, &on_path);
         }
-        let column = |name: &SmolStr| super::column(self.session, self.picture, name);
+        let sheet = self.service.map(|it| &it.sheet);
+        let column = |name: &SmolStr| super::column(self.session, self.picture, name, sheet);
         let mut all: Vec<Column> = shown.iter().map(column).collect();
         let rest: Vec<Column> =
             { nodes.iter() }.filter(|it| !shown.contains(it)).map(column).collect();
@@ -149,17 +149,20 @@ impl<'a> GridBuilder<'a> {
                 is_ready: rest.iter().all(|column| column.is_ready),
                 lacks_proxy: rest.iter().all(|column| column.lacks_proxy),
                 rules: oldest.unwrap_or(RulesSync::UpToDate),
+                address: SmolStr::default(),
+                pod_range: SmolStr::default(),
+                targets: None,
             });
         }
         all
     }
 
-    /// Returns the source and destination nodes of a call.
-    fn nodes_of(self, call: &Call) -> Vec<SmolStr> {
-        let from = self.session.cluster().topology().name(call.host).clone();
-        let name = destination(call);
-        let to = self.picture.pods.values().filter(|pod| Some(&pod.name) == name.as_ref());
-        [from].into_iter().chain(to.filter_map(|pod| pod.node.clone())).collect()
+    /// Returns the nodes that a request touches.
+    fn nodes_of(self, journey: &Journey) -> Vec<SmolStr> {
+        let ends = [&journey.client, &journey.target];
+        let pods = self.picture.pods.values().filter(|pod| ends.contains(&&pod.name));
+        let entered = Some(journey.node.clone()).filter(|it| !it.is_empty());
+        entered.into_iter().chain(pods.filter_map(|pod| pod.node.clone())).collect()
     }
 
     /// Distributes pods over cells, always including `wanted`. `received` has each pod's request
@@ -201,9 +204,10 @@ impl<'a> GridBuilder<'a> {
     }
 
     fn sheet(self, service: &ServiceBackends, bursts: &[Burst<'_>]) -> ServiceSheet {
-        let ServiceBackends { sheet, port, .. } = service;
+        let sheet = &service.sheet;
         let sender = self.sender(bursts);
-        let send_command = send_command(&sheet.id, *port, sheet.only_connects, sender.as_ref());
+        let send_command =
+            send_command(&sheet.id, sheet.port, sheet.only_connects, sender.as_ref());
         ServiceSheet { send_command, ..sheet.clone() }
     }
 
@@ -274,41 +278,8 @@ impl<'a> GridBuilder<'a> {
         bursts.iter().filter_map(row).take(REQUESTS_MAX).collect()
     }
 
-    /// Returns the path of a call through the grid.
-    fn path(self, call: &Call, view: &NetworkView) -> RequestPath {
-        let cluster = self.session.cluster();
-        let host = cluster.topology().name(call.host);
-        let steps = call.walkthrough(cluster).steps;
-        let step = |is_match: fn(&HopStep) -> bool| {
-            steps.iter().position(
-                |step| matches!(&step.content, StepContent::Hop(content) if is_match(content)),
-            )
-        };
-        let destination = position(&view.endpoints, destination(call).as_ref());
-        let caller = position(&view.clients, self.caller().as_ref());
-        let picked = destination.map(|(column, index)| &view.endpoints[column].pods[index].pod.ip);
-        let rules = step(|content| matches!(content, HopStep::Forwarded(..)));
-        let lookup = step(|content| matches!(content, HopStep::Resolved(..)));
-        let stopped = match (destination, rules.or(lookup)) {
-            (Some(_), _) => PathHop::Target,
-            (None, None) => PathHop::Client,
-            (None, Some(_)) => PathHop::Rules,
-        };
-        RequestPath {
-            from: view.columns.iter().position(|column| column.name == *host),
-            client: caller,
-            target: destination,
-            chosen_address: picked.cloned().unwrap_or_default(),
-            lookup,
-            rules,
-            arrival: step(|content| matches!(content, HopStep::Delivered(..))),
-            end: step(|content| matches!(content, HopStep::Responded(..) | HopStep::NoResponse(_))),
-            stopped_at: matches!(call.outcome(), RequestOutcome::Failed(_)).then_some(stopped),
-        }
-    }
-
-    /// Returns the rules on the selected call's source node and on the node `rules_of`.
-    fn rules(self, rules_of: Option<&SmolStr>, path: Option<&RequestPath>) -> Vec<NodeRules> {
+    /// Returns the rules that the selected call met, and those of the node `rules_of`.
+    fn rules(self, rules_of: Option<&SmolStr>) -> Vec<NodeRules> {
         let cluster = self.session.cluster();
         let agent = |node: &str| {
             cluster.topology().host(node).and_then(|host| cluster.rules_in_force(host))
@@ -319,9 +290,12 @@ impl<'a> GridBuilder<'a> {
             _ => None,
         });
         let hits = hits.collect::<Vec<_>>();
-        let picks = path.map_or("", |path| path.chosen_address.as_str());
+        let picks = match self.journey.map(|it| &it.rewrite) {
+            Some(Rewrite::To(address)) => address.split(':').next().unwrap_or_default(),
+            _ => "",
+        };
         let matched = MatchedRules { rules: &hits, endpoint_ip: picks };
-        let sender = self.selected.map(|(_, call)| cluster.topology().name(call.host));
+        let sender = self.selected.and(self.journey).map(|it| &it.node);
         let target = self.selected.and_then(|(_, call)| call.target(cluster).service);
         let sender_rules = sender
             .and_then(|node| Some(rules::summarize(agent(node)?, &[target.as_ref()?], matched)));
@@ -357,12 +331,5 @@ pub(super) fn destination(call: &Call) -> Option<SmolStr> {
             Some(refusal.pod.name().into())
         }
         _ => None,
-    })
-}
-
-/// Returns the column of the pod `name`, and its index in the cell.
-fn position(cells: &[Cell], name: Option<&SmolStr>) -> Option<(usize, usize)> {
-    cells.iter().enumerate().find_map(|(column, cell)| {
-        Some((column, cell.pods.iter().position(|it| Some(&it.pod.name) == name)?))
     })
 }

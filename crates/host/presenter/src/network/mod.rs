@@ -10,15 +10,18 @@ mod call_view;
 pub(crate) mod calls;
 mod grid;
 pub(crate) mod hop_texts;
+mod journey;
 mod rules;
 mod services;
 
-use smol_str::SmolStr;
+use smol_str::{SmolStr, ToSmolStr};
 
 use orrery_api::{Collection, Resource};
 use orrery_cluster::Session;
 use orrery_sim::{Duration, RecordId};
-use orrery_view::network::{Column, NetworkView, NoEndpoints, RequestOutcome, RulesSync};
+use orrery_view::network::{
+    Column, NetworkView, NoEndpoints, RequestOutcome, RulesSync, ServiceSheet, Users,
+};
 use orrery_view::node::NodeCondition;
 use orrery_view::picture::Picture;
 use orrery_view::pod::PodView;
@@ -27,7 +30,8 @@ use orrery_view::subject::{ObjectId, Subject};
 use super::context::Context;
 use super::inspector::{HIDDEN_REASON, Inspector};
 use super::lookup::have_changed;
-use super::names::id_from_store_key;
+use super::map::nodes::node_at;
+use super::names::{id_from_store_key, key};
 use super::records::written_key;
 use calls::{Call, Calls};
 use grid::GridBuilder;
@@ -48,6 +52,7 @@ pub(crate) struct NetworkState {
     versions: Vec<Option<u64>>,
     backends: Vec<ServiceBackends>,
     idle_clients: Vec<PodView>,
+    way: journey::KnownWay,
 }
 
 impl NetworkState {
@@ -70,16 +75,30 @@ impl NetworkState {
         let calls = inspector.calls(session);
         let selected = selected.and_then(|id| Some((id, calls.get(id)?)));
         let selected = selected.or_else(|| last_call(session, calls).filter(|_| is_narrated));
+        let selected = selected.map(|it| journey::passed_on(calls, it));
+        let mut way = std::mem::take(&mut self.way);
+        let service = self.shown(session, calls, selected.map(|(_, call)| call));
+        // A call whose lookup failed names no Service, but may have been meant for this one.
+        let is_lost = |(_, call): &(RecordId, &Call)| {
+            matches!(call.outcome(), RequestOutcome::Failed(_))
+                && call.target(cluster).service.is_none()
+        };
+        let lost = || last_call(session, calls).filter(is_lost);
+        let drawn = selected.or_else(lost).or_else(|| latest_to(session, calls, service));
+        let journey = drawn.map(|it| journey::journey(session, calls, it, service, &mut way));
         let builder = GridBuilder {
             session,
             picture,
             calls,
             selected,
-            service: self.shown(session, calls, selected.map(|(_, call)| call)),
+            journey: journey.as_ref(),
+            service,
             backends: &self.backends,
             idle_clients: &self.idle_clients,
         };
         let mut view = builder.view(self.rules_of.as_ref());
+        view.users = view.service.as_ref().and_then(|it| users(session, &it.id));
+        self.way = way;
         if cx.hides_causes {
             hide_reasons(&mut view);
             if let Some(service) = &mut view.service {
@@ -141,8 +160,43 @@ fn last_call<'a>(session: &Session, calls: &'a Calls) -> Option<(RecordId, &'a C
     calls.all().find(|(_, call)| is_within(call))
 }
 
+/// Returns the call to a Service that began the latest run of a program. The calls of a loop would
+/// replace each other too fast to be seen.
+fn latest_to<'a>(
+    session: &Session,
+    calls: &'a Calls,
+    service: Option<&ServiceBackends>,
+) -> Option<(RecordId, &'a Call)> {
+    let cluster = session.cluster();
+    let is_wanted = |(_, call): &(RecordId, &Call)| {
+        let is_to_pod = |it: &ServiceBackends| {
+            grid::destination(call).is_some_and(|name| it.pods.iter().any(|pod| pod.name == name))
+        };
+        call.hops.iter().all(|hop| hop.position <= cluster.moment().position)
+            && service.is_none_or(|it| match call.target(cluster).service {
+                Some(called) => called == it.sheet.id,
+                None => is_to_pod(it),
+            })
+    };
+    let (_, last) = calls.all().rev().find(is_wanted)?;
+    calls.all().filter(|(_, call)| call.run_id == last.run_id).find(is_wanted)
+}
+
+/// Returns the steady traffic that runs to a Service.
+fn users(session: &Session, service: &ObjectId) -> Option<Users> {
+    let cluster = session.cluster();
+    let mut streams = cluster.steady_traffic().streams.iter();
+    let stream = streams.rfind(|it| it.is_running && it.plan.service == key(service))?;
+    let called = stream.pods.iter().filter(|(_, it)| it.meter.rates(cluster.now()).sent > 0);
+    let backends = called.map(|(address, _)| address.to_smolstr()).collect();
+    Some(Users { rate: stream.plan.rate, backends })
+}
+
 /// Removes the reasons of failures, which would give a challenge's cause away.
 fn hide_reasons(view: &mut NetworkView) {
+    if let Some(RequestOutcome::Failed(reason)) = view.journey.as_mut().map(|it| &mut it.outcome) {
+        *reason = HIDDEN_REASON;
+    }
     view.columns.iter_mut().for_each(|column| column.lacks_proxy = false);
     for row in &mut view.requests {
         row.reasons.clear();
@@ -156,14 +210,33 @@ fn hide_reasons(view: &mut NetworkView) {
 }
 
 /// Returns the grid column for a node.
-fn column(session: &Session, picture: &Picture, name: &SmolStr) -> Column {
+fn column(
+    session: &Session,
+    picture: &Picture,
+    name: &SmolStr,
+    service: Option<&ServiceSheet>,
+) -> Column {
     let is_ready = match picture.workers.get(name) {
         Some(worker) => worker.condition == NodeCondition::Ready,
         None => picture.masters.contains_key(name),
     };
     let cluster = session.cluster();
-    let lacks_proxy = cluster.topology().host(name).and_then(|host| cluster.proxy(host)).is_none();
-    Column { name: name.clone(), nodes: 1, is_ready, lacks_proxy, rules: freshness(session, name) }
+    let host = cluster.topology().host(name);
+    let node = cluster.store().and_then(|it| node_at(it.keys(), name));
+    let has_address = |it: &&ServiceSheet| it.kind != "ExternalName" && it.address != "None";
+    let targets = service.filter(has_address).zip(host).and_then(|(service, host)| {
+        cluster.service_endpoints(&key(&service.id), service.port, host)
+    });
+    Column {
+        name: name.clone(),
+        nodes: 1,
+        is_ready,
+        lacks_proxy: host.and_then(|host| cluster.proxy(host)).is_none(),
+        rules: freshness(session, name),
+        address: host.map(|it| cluster.topology().ip(it).clone()).unwrap_or_default(),
+        pod_range: node.map(|it| it.spec.pod_cidr.clone()).unwrap_or_default(),
+        targets: targets.map(|all| all.iter().map(ToSmolStr::to_smolstr).collect()),
+    }
 }
 
 /// Returns how stale a node's kube-proxy rules are.

@@ -20,8 +20,6 @@ use orrery_view::subject::ObjectId;
 pub(super) struct ServiceBackends {
     /// What the close-up says of it, but for the command that tests it.
     pub sheet: ServiceSheet,
-    /// The first port.
-    pub port: u16,
     /// The backend pods, sorted by name.
     pub pods: Vec<PodView>,
 }
@@ -72,7 +70,9 @@ pub(super) fn all(cluster: &Cluster, picture: &Picture) -> Vec<ServiceBackends> 
         let balancers = service.status.load_balancer.ingress.iter();
         let external = balancers.flat_map(|it| [it.at("ip").text(), it.at("hostname").text()]);
         let node_ports = service.spec.ports.iter().filter_map(|it| it.node_port.try_into().ok());
+        let port = service.spec.ports.first().and_then(|it| it.port.try_into().ok()).unwrap_or(80);
         let sheet = ServiceSheet {
+            port,
             kind: service.spec.kind.clone(),
             address: match is_alias {
                 true => service.spec.external_name.clone(),
@@ -92,8 +92,7 @@ pub(super) fn all(cluster: &Cluster, picture: &Picture) -> Vec<ServiceBackends> 
             only_connects: !is_users(&id) || crate::traffic::lacks_http(cluster, object),
             id,
         };
-        let port = service.spec.ports.first().and_then(|it| it.port.try_into().ok());
-        Some(ServiceBackends { sheet, port: port.unwrap_or(80), pods })
+        Some(ServiceBackends { sheet, pods })
     });
     let mut backends: Vec<ServiceBackends> = backends.collect();
     backends.shared_sort_by_key(|it| {

@@ -219,7 +219,7 @@ impl Presenter {
         }
         let cx = context!(self);
         self.pod_cards.emit(cx, &mut self.out);
-        self.out.extend(self.component.update(cx));
+        self.emit_component(step.as_ref());
         if self.is_due(UpdateSlot::Stored) && self.work != Work::Boot {
             self.derived.stored.hide_causes(self.hides_causes());
             self.derived.stored.update(&self.session, &self.pictures, &self.console, &mut self.out);
@@ -297,6 +297,17 @@ impl Presenter {
             }
             self.out.push(Change::Step(update));
         }
+    }
+
+    fn emit_component(&mut self, step: Option<&ShownStep>) {
+        let of_story = step.and_then(|it| it.step.story()?.objects.first()).cloned();
+        let of_lesson = || {
+            let shown = self.derived.player.as_ref()?.highlights(parse_subject).changed;
+            shown.first()?.object().cloned()
+        };
+        let selected = || self.derived.inspector.selected()?.object().cloned();
+        let about = self.component.is_open().then(|| of_story.or_else(of_lesson).or_else(selected));
+        self.out.extend(self.component.update(context!(self), about.flatten().as_ref()));
     }
 
     fn emit_masters(&mut self) {

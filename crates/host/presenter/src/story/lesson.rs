@@ -1,4 +1,4 @@
-//! Gives the steps of a narrated lesson on the masters what travelled since the step before.
+//! Gives the steps of a narrated lesson what travelled since the step before.
 
 use orrery_cluster::{Record, Session};
 use orrery_etcd as etcd;
@@ -14,33 +14,46 @@ use crate::narrator::{Narrator, Outline};
 /// Maximum number of beats of one step.
 const BEATS_MAX: usize = 4;
 
-/// Adds the beats to each step whose focus shows the masters. Returns the entry that the lesson
-/// follows through the logs, if it does.
+/// Adds the beats to each step that asks for them, or shows the masters. Returns the entry that the
+/// lesson follows through the logs, if it does.
 pub(crate) fn add_beats(
     session: &Session,
     steps: &mut [Step],
     focuses: &[Focus],
 ) -> Option<Followed> {
-    let is_on_masters = |focus: &Focus| focus.highlights(Part::ControlPlane);
+    let has_masters = session.cluster().topology().masters() > 1;
+    let is_on_masters = |focus: &Focus| has_masters && focus.highlights(Part::ControlPlane);
+    let wants_beats = |focus: &Focus| focus.has_beats || is_on_masters(focus);
     let is_linear = session.branches().len() == 1;
-    if session.cluster().topology().masters() == 1
-        || !is_linear
-        || !focuses.iter().any(is_on_masters)
-    {
+    if !is_linear || !focuses.iter().any(wants_beats) {
         return None;
     }
     let mut copy = session.clone();
     copy.seek_position(steps.last()?.position);
     let follows_write = focuses.iter().any(|it| it.highlights(Part::Log));
     let trace = last_write(&copy).filter(|_| follows_write).and_then(|it| Trace::of(&copy, it));
-    let mut told =
-        trace.as_ref().map_or_else(|| failovers(&copy, steps[0].position), Trace::stages);
+    // What the set-up did is not part of the first step, which begins with its last action.
+    let mut actions = copy.done().iter().map(|it| it.at.position);
+    let start = actions.rfind(|it| *it < steps[0].position).unwrap_or(0);
+    let mut told = match focuses.iter().any(is_on_masters) {
+        true => narrated(&copy, start, trace.is_none()),
+        false => narrated(&copy, copy.done().first().map_or(0, |it| it.at.position), false),
+    };
+    let stages = trace.as_ref().map(Trace::stages).unwrap_or_default();
+    if let Some(last) = stages.iter().rfind(|it| !it.beats.is_empty()) {
+        // The steps that follow the entry show nothing else.
+        let end = steps.iter().map(|it| it.position).find(|it| *it >= last.position);
+        told.retain(|it| {
+            it.position <= steps[0].position || end.is_some_and(|end| it.position > end)
+        });
+    }
+    told.extend(stages);
     told.shared_sort_by_key(|it| it.position);
-    let mut shown = 0;
+    let mut shown = start.saturating_sub(1);
     for (step, focus) in steps.iter_mut().zip(focuses) {
         let own = told.iter().filter(|it| shown < it.position && it.position <= step.position);
         let mut beats: Vec<Beat> = own.flat_map(|it| it.beats.iter().cloned()).collect();
-        beats.truncate(if is_on_masters(focus) { BEATS_MAX } else { 0 });
+        beats.truncate(if wants_beats(focus) { BEATS_MAX } else { 0 });
         for beat in &mut beats {
             shown = beat.position.clamp(shown, step.position);
             beat.position = shown;
@@ -69,14 +82,16 @@ fn last_write(session: &Session) -> Option<u64> {
     })
 }
 
-/// Returns the steps among the masters, and the user's own, from a position on.
-fn failovers(session: &Session, from: u64) -> Vec<Step> {
+/// Returns the narrator's steps from a position on: all, or only the failovers and the user's own.
+fn narrated(session: &Session, from: u64, only_failovers: bool) -> Vec<Step> {
     let mut narrator = Narrator::new(session, session.timeline().first_at(from.saturating_sub(1)));
     narrator.read(session, u64::MAX);
     let mut steps: Vec<Step> = Vec::new();
     for thread in narrator.threads() {
         let mut outline = Outline::new(thread, u64::MAX);
-        outline.scenes.retain(|it| it.act.failover().is_some() || it.act.is_by_user());
+        outline
+            .scenes
+            .retain(|it| !only_failovers || it.act.failover().is_some() || it.act.is_by_user());
         steps.extend(outline.steps(session.cluster(), true));
     }
     steps

@@ -2,7 +2,10 @@
 
 use orrery_ui_model::close_up::sentence;
 use orrery_view::close_up::Progress::{self, Failed, NotReached, Passed};
-use orrery_view::close_up::{Component, Effect, Inside, KeyChange, Request};
+use orrery_view::close_up::{
+    CONTROLLERS, Component, ControlLoop, Effect, Heartbeats, Inside, KeyValue, Obstacle, PhaseKind,
+    Placement, Request, Rollout, Signal, TransferKind,
+};
 use orrery_view::subject::Part;
 
 use super::*;
@@ -30,7 +33,7 @@ fn output(page: &mut Page, line: &str) -> String {
 
 fn request(page: &mut Page, line: &str) -> (Request, String) {
     let printed = output(page, line);
-    let Inside::Apiserver(Some(request), _) = inside(page) else { panic!("{line}") };
+    let Inside::Apiserver(request) = inside(page) else { panic!("{line}") };
     (request, printed)
 }
 
@@ -68,7 +71,7 @@ fn a_server_error_blames_no_gate_and_leaves_the_write_uncertain() {
     let mut effects = Vec::new();
     for line in ["kubectl create configmap a", "kubectl get configmap kept"] {
         page.run_for(line, 90);
-        let Inside::Apiserver(Some(request), _) = inside(&page) else { panic!("{line}") };
+        let Inside::Apiserver(request) = inside(&page) else { panic!("{line}") };
         assert!(request.code >= Some(500), "{request:?}");
         assert!(!request.gates.iter().any(|it| [Failed, NotReached].contains(it)), "{request:?}");
         effects.push(request.effect);
@@ -82,7 +85,7 @@ fn only_a_stored_write_has_a_revision() {
     let (created, version) =
         request(&mut page, "kubectl create configmap a -o jsonpath={.metadata.resourceVersion}");
     assert_eq!(created.effect, Effect::Stored(version.parse().unwrap()));
-    assert_eq!((created.action.as_str(), created.gates), ("create configmap a", [Passed; 5]));
+    assert_eq!((created.object.as_str(), created.gates), ("configmap a", [Passed; 5]));
     for (line, effect) in [
         ("kubectl create configmap b --dry-run=server", Effect::Unchanged),
         ("kubectl create configmap a", Effect::Failed),
@@ -95,9 +98,6 @@ fn only_a_stored_write_has_a_revision() {
     }
     let (pod, _) = request(&mut page, "kubectl run a --image=nginx");
     assert!(pod.changed_by.iter().any(|it| it == "ServiceAccount"), "{pod:?}");
-    let Inside::Apiserver(_, watchers) = inside(&page) else { panic!() };
-    let concerned = |part| watchers.iter().any(|it| it.part == part && it.is_concerned);
-    assert!(concerned(Part::Scheduler) && concerned(Part::Kubelet) && !concerned(Part::Proxy));
 }
 
 #[test]
@@ -109,7 +109,7 @@ fn a_write_is_shown_as_stored_before_its_response_arrives() {
     let mut seen: Vec<(Effect, Option<u16>)> = Vec::new();
     for _ in 0..500 {
         page.perform(Intent::Step { grain: StepSize::Message, back: false });
-        if let Inside::Apiserver(Some(request), _) = inside(&page) {
+        if let Inside::Apiserver(request) = inside(&page) {
             assert_eq!(request.user, "kubernetes-admin");
             seen.push((request.effect, request.code));
         }
@@ -121,70 +121,194 @@ fn a_write_is_shown_as_stored_before_its_response_arrives() {
     assert_eq!(seen, [before, [(stored, None), (stored, Some(201))]].concat());
 }
 
+fn placement(page: &Page) -> Placement {
+    let Inside::Scheduler(placement) = inside(page) else { panic!() };
+    placement
+}
+
+fn requesting(name: &str, cpu: &str) -> String {
+    let container =
+        format!(r#"{{"name":"a","image":"nginx","resources":{{"requests":{{"cpu":"{cpu}"}}}}}}"#);
+    format!(
+        r#"kubectl run {name} --image=nginx --overrides='{{"spec":{{"containers":[{container}]}}}}'"#
+    )
+}
+
 #[test]
-fn the_scheduler_shows_the_node_of_its_last_pod_and_rewinds() {
+fn the_bins_hold_what_was_reserved_when_the_scheduler_decided() {
     let mut page = inside_of(Component::Scheduler);
     let before =
         page.host.session.cluster().now().since(page.host.session.cluster().config().start);
     page.play(1);
-    page.run_for("kubectl run a --image=nginx", 5);
-    let node = output(&mut page, "kubectl get pod a -o jsonpath={.spec.nodeName}");
-    assert!(says(&page).contains(&format!("`{node}` for `a`")), "{}", says(&page));
-    page.run_for(
-        r#"kubectl run b --image=nginx --overrides='{"spec":{"nodeSelector":{"a":"b"}}}'"#,
-        5,
-    );
-    let Inside::Scheduler(queue, Some(placement)) = inside(&page) else { panic!() };
-    assert_eq!((queue.counts, placement.feasible), ([0, 0, 1], 0));
-    assert_eq!(says(&page), "It found no node for `b`.");
+    for (name, cpu) in [("a", "700m"), ("b", "1"), ("c", "1500m"), ("d", "900m"), ("e", "1900m")] {
+        let reserved = |page: &Page, node: &str| page.picture.workers[node].cpu.used();
+        let expected: Vec<u64> =
+            ["node-1", "node-2", "node-3"].map(|it| reserved(&page, it)).into();
+        page.run_for(&requesting(name, cpu), 3);
+        let node =
+            output(&mut page, &format!("kubectl get pod {name} -o jsonpath={{.spec.nodeName}}"));
+        let shown = placement(&page);
+        for (at, expected) in expected.into_iter().enumerate() {
+            let it = shown.nodes.iter().find(|it| it.name == format!("node-{}", at + 1)).unwrap();
+            assert_eq!((it.requested(0), it.is_chosen), (expected, it.name == node), "{name}");
+            let sticks_out = it.requested(0) + shown.requests[0] > it.allocatable[0];
+            assert_eq!(sticks_out, it.verdict == Err(Obstacle::Shortage("cpu".into())), "{name}");
+        }
+    }
+    let reasons = "No node can run `e`, so it stays Pending: ";
+    assert!(says(&page).starts_with(reasons) && says(&page).contains("Too little CPU"));
+    assert_eq!(placement(&page).queued, 1);
     page.seek(SeekTo::Time(before));
-    assert_eq!(inside(&page), Inside::Scheduler(Default::default(), None));
+    assert_eq!(inside(&page), Inside::Idle);
+}
+
+#[test]
+fn why_this_node_explains_the_pod_of_the_step() {
+    let mut page = Page::new();
+    page.run_for(WEB, 10);
+    page.perform(Intent::Story(orrery_view::story::StoryAction::Open(Subject::Command(0))));
+    let steps = page.steps();
+    let is_binding = |it: &Step| it.story().is_some_and(|it| it.chosen_node.is_some());
+    let at = steps.iter().position(is_binding).unwrap();
+    page.seek(SeekTo::Step(at));
+    page.perform(Intent::ZoomComponent(Component::Scheduler));
+    let step = steps[at].story().unwrap();
+    let shown = placement(&page);
+    assert_eq!(shown.pod, step.objects[0].name);
+    assert_eq!(
+        shown.nodes.iter().find(|it| it.is_chosen).map(|it| &it.name),
+        step.chosen_node.as_ref()
+    );
+    assert!(says(&page).contains("because") || says(&page).contains("tie"), "{}", says(&page));
+}
+
+fn control_loop(page: &Page) -> ControlLoop {
+    let Inside::Controller(it) = inside(page) else { panic!("{:?}", inside(page)) };
+    it
+}
+
+/// Returns what the latest round wanted, found and added.
+fn round(page: &Page) -> (u32, u32, i32) {
+    let shown = control_loop(page);
+    let round = shown.round.as_ref().unwrap_or_else(|| panic!("{shown:?}"));
+    (round.before.wanted, round.before.present, round.added)
 }
 
 #[test]
 fn the_controller_shows_the_pods_that_a_quota_keeps_missing() {
-    let mut page = inside_of(Component::ReplicaSetController);
+    let mut page = inside_of(Component::controller("ReplicaSet"));
     page.run_for("kubectl create quota few --hard=pods=2", 5);
     page.run_for(WEB, 30);
-    let Inside::ReplicaSet(Some(replicas)) = inside(&page) else { panic!() };
-    let names: Vec<String> = replicas.pods.iter().map(|it| format!("pod/{}", it.0)).collect();
-    assert_eq!(names.join("\n"), output(&mut page, "kubectl get pods -o name"));
-    assert_eq!(says(&page), "Pods are missing: 3 wanted, 2 present.");
+    let listed = output(&mut page, "kubectl get pods -o name");
+    let now = control_loop(&page).now;
+    assert_eq!((now.wanted, now.present, now.items.len()), (3, 2, listed.lines().count()));
+    assert!(now.items.iter().all(|it| listed.contains(it.name.as_str())));
+    assert!(says(&page).contains("exceeded quota"), "{}", says(&page));
     page.run_for("kubectl scale deployment web --replicas=1", 10);
-    let Inside::ReplicaSet(Some(replicas)) = inside(&page) else { panic!() };
-    assert_eq!((replicas.present, replicas.last_action.map(|it| it.1)), (1, Some(-1)));
+    assert_eq!(round(&page), (1, 2, -1));
+}
+
+#[test]
+fn each_controller_shows_its_latest_round() {
+    let spec = r#""selector":{"matchLabels":{"a":"b"}},"template":{"metadata":{"labels":{"a":"b"}},"spec":{"containers":[{"name":"a","image":"nginx"}]}}"#;
+    let apply = |kind: &str| {
+        let head = format!(r#""apiVersion":"apps/v1","kind":"{kind}","metadata":{{"name":"a"}}"#);
+        format!(r#"echo '{{{head},"spec":{{{spec}}}}}' | kubectl apply -f -"#)
+    };
+    let expose = format!("{WEB}; sleep 20; kubectl expose deployment web --port=80");
+    let cron = "kubectl create cronjob a --image=busybox --schedule='* * * * *' -- true";
+    for (kind, line, expected) in [
+        ("StatefulSet", apply("StatefulSet"), (1, 0, 1)),
+        ("DaemonSet", apply("DaemonSet"), (3, 0, 3)),
+        ("Job", "kubectl create job a --image=busybox -- sleep 600".to_owned(), (1, 0, 1)),
+        ("CronJob", cron.to_owned(), (1, 0, 1)),
+        ("Service", expose, (3, 0, 3)),
+    ] {
+        let mut page = inside_of(Component::controller(kind));
+        page.run_for(&line, 70);
+        assert_eq!(round(&page), expected, "{kind}");
+    }
+    let is_known = |name: &str| orrery_controllers::Name::all().any(|it| it.as_str() == name);
+    assert!(CONTROLLERS.iter().all(|(name, _)| is_known(name)));
+}
+
+fn rollout(page: &Page) -> Rollout {
+    let Inside::Deployment(it) = inside(page) else { panic!() };
+    it
+}
+
+#[test]
+fn a_rollout_stays_in_its_band_and_ends_with_the_pods_that_kubectl_lists() {
+    let mut page = inside_of(Component::controller("Deployment"));
+    page.run_for("kubectl create deployment web --image=nginx:1.28 --replicas=6", 20);
+    page.run_for("kubectl expose deployment web --port=80", 2);
+    page.run("kubectl set image deployment/web nginx=nginx:1.29");
+    for _ in 0..40 {
+        page.play(1);
+        let shown = rollout(&page);
+        let now = shown.history.last().unwrap();
+        let counts = |it: &&orrery_view::pod::PodView| it.look != PodDisplayState::Terminating;
+        let total: u32 = now.ready.iter().chain(&now.unready).sum();
+        assert_eq!(total as usize, page.own_pods().filter(counts).count());
+        // Only at rest: two ReplicaSets that are scaled at once may create before they delete.
+        assert!(total <= 8, "{now:?}");
+        assert!(shown.pods.iter().all(|it| !it.is_endpoint || it.ready.is_some()));
+    }
+    let shown = rollout(&page);
+    assert_eq!(shown.band, (8, 5));
+    assert_eq!((shown.history[0].ready, shown.history.last().unwrap().ready), ([6, 0], [0, 6]));
+    for census in &shown.history {
+        let ready: u32 = census.ready.iter().sum();
+        assert!(ready >= 5, "{census:?}");
+    }
+    assert_eq!(shown.pods.iter().filter(|it| it.ended.is_some()).count(), 6);
+}
+
+fn heartbeats(page: &Page) -> Heartbeats {
+    let Inside::Nodes(it) = inside(page) else { panic!() };
+    it
 }
 
 #[test]
 fn the_countdown_of_a_silent_node_ends_with_its_eviction() {
     let mut page = inside_of(Component::NodeController);
     page.run_for(WEB, 20);
-    assert!(says(&page).starts_with("Every node is Ready"));
+    assert!(says(&page).contains("sends a heartbeat"));
     page.run_for("ssh node-2 sudo systemctl stop kubelet", 25);
-    assert_eq!(says(&page), "`node-2` has missed its heartbeat, and still counts as Ready.");
+    assert!(says(&page).starts_with("`node-2` has been silent"), "{}", says(&page));
     page.play(45);
-    let silent = |page: &Page| {
-        let Inside::Nodes(heartbeats) = inside(page) else { panic!() };
-        heartbeats.nodes.into_iter().find(|it| it.node == "node-2").unwrap()
-    };
-    assert!(!silent(&page).is_ready);
-    page.play(silent(&page).eviction.unwrap() - 3);
-    assert_eq!(silent(&page).evicted, 0);
+    let pod = |page: &Page| heartbeats(page).nodes[0].pod.clone().unwrap();
+    assert!(!heartbeats(&page).nodes[0].is_ready);
+    page.play(heartbeats(&page).toleration.unwrap().1 - 3);
+    assert!(!pod(&page).is_deleting);
     page.play(6);
-    assert!(silent(&page).evicted > 0);
+    assert!(pod(&page).is_deleting && pod(&page).runs);
+    page.run_for("virsh destroy node-2", 2);
+    assert!(!pod(&page).runs);
 }
 
 #[test]
-fn etcd_lists_a_write_at_its_revision() {
+fn etcd_shows_a_write_at_its_revision_and_only_its_watchers() {
     let mut page = inside_of(Component::Etcd);
-    let line = "kubectl create configmap a -o jsonpath={.metadata.resourceVersion}";
+    let line =
+        "kubectl create configmap a --from-literal=b=c -o jsonpath={.metadata.resourceVersion}";
     let version = output(&mut page, line);
-    let Inside::Etcd(Some(database)) = inside(&page) else { panic!() };
-    let write = database.writes.iter().find(|it| it.key == "/registry/configmaps/default/a");
-    let write = write.unwrap();
-    assert_eq!((write.revision.to_string(), write.change), (version, KeyChange::Created));
-    assert_eq!(database.members.iter().filter(|it| it.1).count(), 1);
+    let Inside::Etcd(database) = inside(&page) else { panic!() };
+    let write = &database.transfers[0];
+    assert_eq!(
+        database.rows.iter().map(|it| it.key.as_str()).collect::<Vec<_>>(),
+        ["configmaps/default/a"]
+    );
+    assert_eq!((write.revision.to_string(), &write.program), (version, &Some(Location::Terminal)));
+    assert_eq!(write.kind, TransferKind::Write(KeyValue::Text("b: c".into())));
     assert_eq!(database.keys as usize, page.host.session.cluster().store().unwrap().len());
+    let gated = r#"--overrides='{"spec":{"schedulerName":"none"}}'"#;
+    page.run_for(&format!("kubectl run a --image=nginx {gated}"), 2);
+    assert!(
+        says(&page).contains("Scheduler") && !says(&page).contains("kubelet"),
+        "{}",
+        says(&page)
+    );
 }
 
 #[test]
@@ -192,8 +316,8 @@ fn etcd_lists_no_write_that_a_restore_discarded() {
     let mut page = Page::after_script("cluster kubeadm\nnodes 1\n");
     page.perform(Intent::ZoomComponent(Component::Etcd));
     let lists_blog = |page: &Page| {
-        let Inside::Etcd(Some(database)) = inside(page) else { panic!() };
-        database.writes.iter().any(|it| it.key.contains("blog"))
+        let Inside::Etcd(database) = inside(page) else { panic!() };
+        database.rows.iter().any(|it| it.key.contains("blog"))
     };
     let save = "ssh master etcdctl --cacert=/etc/kubernetes/pki/etcd/ca.crt \
         --cert=/etc/kubernetes/pki/etcd/server.crt --key=/etc/kubernetes/pki/etcd/server.key \
@@ -214,28 +338,34 @@ fn the_kubelet_stops_at_the_step_that_fails() {
     let mut page = inside_of(Component::Kubelet(Default::default()));
     let volume = r#"{"spec":{"containers":[{"name":"d","image":"nginx","volumeMounts":[{"name":"a","mountPath":"/a"}]}],"volumes":[{"name":"a","secret":{"secretName":"a"}}]}}"#;
     for (arguments, end) in [
-        ("a --image=nginx:1.28", "It has started `a`, and reported that."),
-        ("b --image=nginx:1.288", "failed at this step: Pull images."),
-        ("c --image=busybox:1.37 -- false", "failed at this step: Start containers."),
-        (&format!("d --image=nginx --overrides='{volume}'"), "is at this step: Mount volumes."),
+        ("a --image=nginx:1.28", "and reported that."),
+        ("b --image=nginx:1.288", "failed at this step: Pull for b (`nginx:1.288`)."),
+        ("c --image=busybox:1.37 -- false", "failed at this step: Start c (`exitCode: 1`)."),
+        (&format!("d --image=nginx --overrides='{volume}'"), "secret \"a\" not found"),
     ] {
         page.run_for(&format!("kubectl run {arguments}"), 25);
         assert!(says(&page).ends_with(end), "{arguments}: {:?}", inside(&page));
     }
     let node = output(&mut page, "kubectl get pod d -o jsonpath={.spec.nodeName}");
-    assert!(matches!(inside(&page), Inside::Kubelet(shown, _) if shown == node));
+    let Inside::Kubelet(start) = inside(&page) else { panic!() };
+    let running = start.phases.iter().filter(|it| it.progress == Progress::Running);
+    assert_eq!(running.map(|it| it.kind).collect::<Vec<_>>(), [PhaseKind::Mount]);
+    assert_eq!(start.node, node);
     page.perform(Intent::Zoom(None));
     assert_eq!(page.component, None);
 }
 
 #[test]
-fn the_controllers_figure_stops_while_the_counts_differ() {
-    let library = library();
-    let mut page = Page::opened(&library.entries().find(|it| it.id == "controller").unwrap().text);
-    page.perform(Intent::ZoomComponent(Component::ReplicaSetController));
-    let steps = ["4 wanted, 2 present", "agree", "3 wanted, 4 present", "agree"];
-    for (step, part) in steps.iter().enumerate() {
-        page.seek(SeekTo::Step(step));
-        assert!(says(&page).contains(part), "step {step}: {}", says(&page));
+fn logs_and_metrics_are_told_apart_by_their_requests() {
+    let mut page = Page::after_script("cluster kubeadm\nnodes 1\naddon metrics-server\n");
+    page.perform(Intent::ZoomComponent(Component::Telemetry));
+    page.run_for("kubectl run a --image=busybox -- sh -c 'echo hello; sleep 999'", 120);
+    for (line, signal) in [("kubectl logs a", Signal::Logs), ("kubectl top pod a", Signal::Metrics)]
+    {
+        let printed = output(&mut page, line);
+        let Inside::Telemetry(shown) = inside(&page) else { panic!() };
+        let reading = shown.reading.unwrap();
+        assert_eq!((reading.signal, reading.code, shown.has_metrics), (signal, 200, true));
+        assert!(reading.line.split(' ').all(|word| printed.contains(word)), "{printed}");
     }
 }

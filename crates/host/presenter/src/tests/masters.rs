@@ -238,10 +238,10 @@ fn the_figure_of_a_lost_majority_shows_what_it_says() {
 
 #[test]
 fn the_figure_of_a_write_shows_each_message() {
-    use BeatKind::{Commit, Confirm, Entry, Reply, Watch};
+    use BeatKind::{Commit, Confirm, Entry, Reply, Request, Watch};
     let beats: Vec<Vec<BeatKind>> =
         figure("write-through-raft").into_iter().map(|it| it.1).collect();
-    assert_eq!(beats[..4], [vec![], vec![Entry; 3], vec![Entry], vec![Confirm]]);
+    assert_eq!(beats[..4], [vec![Request, Reply], vec![Entry; 3], vec![Entry], vec![Confirm]]);
     assert!([Commit, Reply, Watch].iter().all(|it| beats[4].contains(it)), "{beats:?}");
 }
 

@@ -9,6 +9,7 @@ mod diagnosis;
 mod document;
 mod downloads;
 mod editing;
+mod figures;
 mod first_visit;
 mod focus;
 mod hints;

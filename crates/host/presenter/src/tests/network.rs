@@ -3,7 +3,8 @@
 use super::*;
 use orrery_i18n::{network, story};
 use orrery_view::network::{
-    GridPod, NoEndpoints, PathHop, RequestOutcome, RuleMatch, RulesSync, ServiceSheet,
+    Entry, GridPod, Journey, NoEndpoints, RequestOutcome, Rewrite, RuleMatch, RulesSync,
+    ServiceSheet,
 };
 
 /// Returns a page with a Service's close-up open and an example's pods running.
@@ -21,6 +22,10 @@ fn sheet(page: &Page) -> &ServiceSheet {
 
 fn endpoints(page: &Page) -> impl Iterator<Item = &GridPod> {
     page.network.endpoints.iter().flat_map(|cell| &cell.pods)
+}
+
+fn journey(page: &Page) -> Journey {
+    page.network.journey.clone().unwrap()
 }
 
 /// Sends requests to the Service as its button does, and waits for the results.
@@ -69,11 +74,11 @@ fn request_steps_hop_by_hop_and_marks_its_rule() {
     }
     assert_eq!(visited, [2, 1, 0, 1, 2, 3]);
 
-    let path = page.network.path.clone().unwrap();
-    assert!(path.client.is_some() && path.stopped_at.is_none(), "{path:?}");
-    let (column, index) = path.target.unwrap();
-    let pod = &page.network.endpoints[column].pods[index].pod;
-    assert_eq!(pod.ip, path.chosen_address);
+    let way = journey(&page);
+    let pod = &endpoints(&page).find(|it| it.pod.name == way.target).unwrap().pod;
+    assert_eq!((way.client.as_str(), way.entry), ("shop", Entry::Pod));
+    assert_eq!(way.dialed, format!("{}:80", sheet(&page).address));
+    assert!(matches!(&way.rewrite, Rewrite::To(to) if to.starts_with(&format!("{}:", pod.ip))));
     let [services, choices] = &page.network.rules[0].chains[..] else {
         panic!("{:#?}", page.network.rules)
     };
@@ -84,7 +89,7 @@ fn request_steps_hop_by_hop_and_marks_its_rule() {
     assert_eq!(when, [&RuleMatch::OneIn(3), &RuleMatch::OneInOfRest(2), &RuleMatch::Rest]);
     let hit: Vec<_> = choices.rules.iter().filter(|rule| rule.is_matched).collect();
     assert_eq!(hit.len(), 1);
-    assert_eq!(hit[0].to, path.chosen_address);
+    assert_eq!(hit[0].to, pod.ip);
 }
 
 #[test]
@@ -99,7 +104,7 @@ fn service_without_endpoints_explains_the_failure_and_recovers() {
     assert!(ko.contains("app=wbe"), "{ko}");
     page.send(Intent::Select(Some(Subject::Request(request.id))));
     assert_eq!(captions(&page).last().unwrap(), &format!("Request failed: {en}"));
-    assert_eq!(page.network.path.as_ref().unwrap().stopped_at, Some(PathHop::Rules));
+    assert_eq!(journey(&page).rewrite, Rewrite::Stopped);
     page.apply("caller");
     page.play(3);
     send(&mut page);
@@ -125,7 +130,9 @@ spec:
     let refused: Vec<_> = endpoints(&page).filter_map(|tile| tile.blocked_client.clone()).collect();
     assert!(!refused.is_empty() && refused.iter().all(|client| client == "shop"), "{refused:?}");
     page.send(Intent::Select(Some(Subject::Request(page.network.requests[0].id))));
-    assert_eq!(page.network.path.as_ref().unwrap().stopped_at, Some(PathHop::Target));
+    let way = journey(&page);
+    assert!(endpoints(&page).any(|it| it.pod.name == way.target), "{way:?}");
+    assert!(matches!(way.outcome, RequestOutcome::Failed(_)), "{way:?}");
     let blocked = "NetworkPolicy web-from-cart blocked the connection: no ingress rule for web-";
     assert!(captions(&page).iter().any(|step| step.contains(blocked)), "{:#?}", captions(&page));
 }
@@ -181,9 +188,8 @@ fn requests_and_rules_are_shown_without_a_service() {
     let ip = endpoints(&page).next().unwrap().pod.ip.clone();
     page.run(&format!("kubectl exec shop -- wget -qO- {ip}"));
     page.send(Intent::Select(Some(Subject::Request(page.network.requests[0].id))));
-    let path = page.network.path.clone().unwrap();
-    assert!(path.client.is_some() && path.target.is_some() && path.rules.is_none(), "{path:?}");
-    let node = page.network.columns[path.from.unwrap()].name.clone();
+    let Journey { node, rewrite, dialed, .. } = journey(&page);
+    assert_eq!((rewrite, dialed.as_str()), (Rewrite::None, format!("{ip}:80").as_str()));
     page.send(Intent::Rules(Some(node.clone())));
     assert!(!page.network.rules_of(&node).unwrap().chains.is_empty());
 }
@@ -192,10 +198,47 @@ fn requests_and_rules_are_shown_without_a_service() {
 fn a_narrated_step_draws_its_request_and_the_node_ports() {
     let mut page = Page::opened("example=service-types");
     page.perform(Intent::Network(true));
-    let path = page.network.path.clone().unwrap();
-    let (column, index) = path.target.unwrap();
-    assert_eq!(page.network.endpoints[column].pods[index].received, 1);
-    assert!(path.client.is_some() && sheet(&page).node_ports.is_empty());
-    page.seek(SeekTo::Step(1));
+    assert_eq!(journey(&page).lookup, Some(("web.default".into(), "10.96.0.80".into())));
+    assert!(sheet(&page).node_ports.is_empty());
+    page.seek(SeekTo::Step(3));
+    let way = journey(&page);
     assert_eq!(sheet(&page).node_ports, [30080]);
+    assert_eq!((way.entry, way.node.as_str()), (Entry::Outside, "node-2"));
+    assert_eq!(way.dialed, "192.168.1.102:30080");
+    page.seek(SeekTo::Step(6));
+    assert_eq!(journey(&page).entry, Entry::Balancer);
+}
+
+#[test]
+fn an_old_request_keeps_its_addresses() {
+    let mut page = network_page("caller");
+    send(&mut page);
+    let first = page.network.requests[0].id;
+    (0..4).for_each(|_| send(&mut page));
+    page.send(Intent::Select(Some(Subject::Request(first))));
+    assert!(matches!(journey(&page).rewrite, Rewrite::To(_)));
+}
+
+#[test]
+fn steady_users_are_drawn_to_the_pods_that_they_reach() {
+    let mut page = network_page("caller");
+    page.run_for("traffic start service/web --rate=25", 3);
+    let users = page.network.users.clone().unwrap();
+    assert_eq!(users.rate, 25);
+    assert!(endpoints(&page).all(|it| users.backends.contains(&it.pod.ip)), "{users:?}");
+}
+
+#[test]
+fn a_request_through_an_ingress_passes_no_rules_on_its_way_to_the_pod() {
+    let script = "cluster kubeadm\nnodes 2\naddon ingress-nginx\n\
+        $ kubectl create deployment web --image=nginx\n$ kubectl expose deployment web --port=80\n\
+        wait 60s\n$ kubectl create ingress web --class=nginx --rule=/*=web:80\nwait 10s\n";
+    let mut page = Page::after_script(script);
+    page.perform(Intent::Network(true));
+    let port = "kubectl get service -n ingress-nginx ingress-nginx-controller \
+        -o jsonpath={.spec.ports[0].nodePort}";
+    page.run_for(&format!("curl -s 192.168.1.101:$({port})"), 2);
+    let way = journey(&page);
+    assert_eq!((way.entry, &way.rewrite), (Entry::Ingress, &Rewrite::None), "{way:?}");
+    assert!(way.target.starts_with("web-") && way.client.starts_with("ingress-nginx"), "{way:?}");
 }

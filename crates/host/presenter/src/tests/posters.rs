@@ -33,7 +33,7 @@ fn lesson(page: &mut Page, entry: &ExampleView) -> String {
     }
     page.open(entry.text.clone());
     let first = page.player.clone().unwrap();
-    let steps = first.total;
+    let steps = if first.is_narrated { first.steps().len() } else { first.total };
     if !first.is_narrated {
         // A later step of the course would give a prediction away.
         page.perform(Intent::Player(PlayerAction::Next));
@@ -70,11 +70,14 @@ fn manifest(entry: &ExampleView) -> String {
     format!("      map: \"{}\",\n", placeholder(&page.picture))
 }
 
-/// Returns the properties of a figure: the text of its first step, and its length.
-fn figure(entry: &ExampleView) -> String {
+/// Returns the properties of a figure: the text of its first step, and its length with the first
+/// value of its control.
+fn figure(page: &mut Page, entry: &ExampleView) -> String {
+    page.open(entry.text.clone());
+    let steps = page.player.as_ref().unwrap().steps().len();
     let (script, _) = orrery_scenario::Script::parse(&entry.text);
     let about = texts("about", &script.beats[0].words.each_ref().map(|it| it.text.as_str().into()));
-    format!("{about}      steps: {},\n{IS_RECORDED}", script.beats.len())
+    format!("{about}      steps: {steps},\n{IS_RECORDED}")
 }
 
 /// Compares `web/poster/NAME.js` with these entries and their further properties.
@@ -109,7 +112,7 @@ fn posters_are_current() {
             let more = if is_lesson { lesson(&mut page, entry) } else { manifest(entry) };
             posters.push((entry, more + recorded));
             if group.id == "figures" || RAFT_FIGURES.contains(&entry.id.as_str()) {
-                figures.push((entry, figure(entry)));
+                figures.push((entry, figure(&mut page, entry)));
             }
         }
     }

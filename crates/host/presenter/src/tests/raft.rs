@@ -153,7 +153,9 @@ fn first_election_makes_a_leader() {
     let mut page = Page::lesson("first-election");
     assert!(page.with_role(RaftRole::Leader).is_empty());
     assert_eq!(page.with_role(RaftRole::PreCandidate).len(), 1);
-    page.advance_to(2);
+    page.advance_to(3);
+    assert_eq!(page.with_role(RaftRole::Candidate), [("m3", 2)]);
+    page.advance_to(4);
     assert_eq!(page.with_role(RaftRole::Leader), [("m3", 2)]);
 }
 

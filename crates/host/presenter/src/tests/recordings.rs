@@ -1,6 +1,6 @@
 //! Holds the recordings of lessons equal to the live engine, and leaves them for it.
 
-use orrery_protocol::pacer::STEP_DURATION;
+use orrery_protocol::pacer::LESSON_STEP_DURATION;
 use orrery_protocol::recording::{Recording, Views};
 use orrery_protocol::remote::{decode, encode};
 use orrery_view::library::RAFT;
@@ -33,6 +33,8 @@ fn shown<H>(page: &Page<H>) -> Views {
             let passed = page.clock.time.saturating_sub(lanes.requests.start);
             let periods = passed.as_millis().checked_div(lanes.requests.period.as_millis());
             lanes.requests.counts.truncate(periods.unwrap_or(0) as usize);
+            let failing = lanes.requests.counts.iter().filter(|it| it[1] > 0).count();
+            lanes.requests.first_failures.truncate(failing);
         }
         views.apply(change);
     }
@@ -114,7 +116,7 @@ fn a_command_runs_at_the_step_where_it_was_typed() {
     assert!(page.host.needs_engine() && page.host.has_left_recording());
     let mut page = page.connect();
     page.work();
-    assert!(page.output.ends_with(&["pod/api".into(), "pod/web".into()]), "{:?}", page.output);
+    assert!(page.output.ends_with(&["pod/e".into(), "pod/web".into()]), "{:?}", page.output);
 }
 
 #[test]
@@ -144,7 +146,7 @@ fn autoplay_needs_the_engine_only_after_the_last_step() {
     page.perform(Intent::Play);
     for step in 1..recording.steps.len() {
         assert_eq!((page.clock.step, page.clock.playing), (Some(step), true));
-        page.host.run(STEP_DURATION);
+        page.host.run(LESSON_STEP_DURATION);
         page.drain();
     }
     assert!(!page.clock.playing && !page.host.needs_engine());

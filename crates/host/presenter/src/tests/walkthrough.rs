@@ -47,7 +47,7 @@ fn autoplay_is_evenly_paced_and_stops_at_the_last_step() {
     assert!(!page.clock.playing);
     for step in &walkthrough.steps[1..] {
         let frames = positions.iter().filter(|position| **position == step.position).count();
-        assert!((39..=42).contains(&frames), "{frames} frames of 0.1 s at {}", step.position);
+        assert!((69..=72).contains(&frames), "{frames} frames of 0.1 s at {}", step.position);
     }
     // After the last step, Play runs the simulation normally.
     page.play(1);

@@ -3,6 +3,7 @@
 crate::texts! {
     chose(node: &str) = "The scheduler chose `{node}`", "스케줄러가 `{node}`{을} 골랐습니다";
     EMPTIEST = "That node has the most room.", "여유 자원이 가장 많은 노드입니다.";
+    PREFERRED = "That node suits the pod’s preferences best.", "파드의 선호 조건에 가장 잘 맞는 노드입니다.";
     SPREAD = "That node spreads the pods best.", "파드를 가장 고르게 분산하는 노드입니다.";
     BALANCE = "That node balances CPU and memory best.", "CPU와 메모리의 균형이 가장 좋은 노드입니다.";
     IMAGE = "That node has the image already.", "이미지가 이미 있는 노드입니다.";

@@ -11,6 +11,7 @@ crate::texts! {
         "Scheduled on *{node}*: of {of} feasible nodes, it {reason}.",
         "배치 가능한 노드 {of}개 중 {reason} *{node}*에 배치했습니다.";
     EMPTIEST = "had the most free resources", "여유가 가장 많은";
+    PREFERRED = "suited the pod’s preferences best", "파드의 선호 조건에 가장 잘 맞는";
     SPREAD = "ran the fewest pods of this workload", "같은 워크로드의 파드가 가장 적은";
     BALANCE = "had the most balanced CPU and memory requests", "CPU와 메모리 요청량이 가장 균형 잡힌";
     IMAGE = "already had the image", "이미지가 이미 있는";
@@ -57,6 +58,7 @@ pub(super) fn sentence(explanation: &Explanation, lang: Lang) -> Sentence {
     use Explanation as E;
     let message = match explanation {
         E::Placed(node, of, Deciding::Emptiest) => placed(node, *of, EMPTIEST[lang]),
+        E::Placed(node, of, Deciding::Preferred) => placed(node, *of, PREFERRED[lang]),
         E::Placed(node, of, Deciding::Spread) => placed(node, *of, SPREAD[lang]),
         E::Placed(node, of, Deciding::Balance) => placed(node, *of, BALANCE[lang]),
         E::Placed(node, of, Deciding::Image) => placed(node, *of, IMAGE[lang]),

@@ -14,7 +14,7 @@ use orrery_view::clock::{ClockView, SeekTo, Speed, StepSize};
 use orrery_view::player::PlayerAction;
 use orrery_view::story::StoryAction;
 use orrery_view::subject::Subject;
-use orrery_view::walkthrough::Step;
+use orrery_view::walkthrough::{Step, next_step, previous_step};
 
 pub(crate) struct Playback {
     /// Each step with the views of its frames.
@@ -167,10 +167,14 @@ impl Playback {
             Intent::Seek(SeekTo::Step(step)) => self.jump_to(step),
             Intent::Step { grain: StepSize::Walkthrough, back } | Intent::Beat { back } => {
                 if back || is_running {
-                    self.enter(self.step.saturating_sub(usize::from(back)));
+                    self.enter(if back {
+                        previous_step(&self.steps, self.step)
+                    } else {
+                        self.step
+                    });
                     self.pacer = Pacer::default();
                 } else if self.has_more_steps() || !self.is_story {
-                    self.jump_to(self.step + 1);
+                    self.go_on();
                 } else {
                     return false;
                 }
@@ -178,7 +182,7 @@ impl Playback {
             _ if self.is_story => return false,
             Intent::Select(Some(Subject::Script)) => self.pacer = Pacer::default(),
             Intent::Player(PlayerAction::GoTo(step)) => self.jump_to(step),
-            Intent::Player(PlayerAction::Next) => self.jump_to(self.step + 1),
+            Intent::Player(PlayerAction::Next) => self.go_on(),
             Intent::Zoom(None) => self.is_zoomed_out = true,
             _ if self.zoom() == Some(intent) => self.is_zoomed_out = false,
             _ => return false,
@@ -191,8 +195,12 @@ impl Playback {
         self.recorded().requests.iter().find(|it| matches!(it, Intent::ZoomComponent(_)))
     }
 
-    const fn has_more_steps(&self) -> bool {
-        self.step + 1 < self.steps.len()
+    fn has_more_steps(&self) -> bool {
+        next_step(&self.steps, self.step).is_some()
+    }
+
+    fn go_on(&mut self) {
+        self.jump_to(next_step(&self.steps, self.step).unwrap_or(self.steps.len()));
     }
 
     fn jump_to(&mut self, step: usize) {

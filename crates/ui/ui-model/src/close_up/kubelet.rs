@@ -1,48 +1,319 @@
-//! The steps by which a kubelet starts a pod, and who does each.
+//! A pod that its kubelet builds up, beside the time that each phase took.
 
-use orrery_i18n::{Lang, Message, Texts, close_up as texts};
-use orrery_view::close_up::{PodStart, Progress};
+use orrery_i18n::close_up::kubelet as texts;
+use orrery_i18n::{Lang, Message, map};
+use orrery_view::beat::BeatKind;
+use orrery_view::close_up::Progress::{self, Failed, NotReached, Passed, Running, Skipped};
+use orrery_view::close_up::{Inside, Phase, PhaseKind, PodStart};
+use orrery_view::format::span;
+use orrery_view::geometry::{Point, Rect};
+use orrery_view::masters::PodMark;
+use orrery_view::pod::PodDisplayState;
 
-use super::{glyph, mark, stage};
-use crate::pod_card::element::{group, text};
-use crate::pod_card::{Context, Element};
+use crate::drawing::film::{Canvas, Cue, Ending};
+use crate::drawing::shapes::{
+    HEXAGON, Icon, at, chassis, cube, drum, hub, lane, pill, program, room, verdict,
+};
+use crate::drawing::svg::{Svg, fitted, width_of};
 
-/// The name of each step, the program that takes part in it, and that program's symbol.
-const STEPS: [(Texts, Texts, &str); 6] = [
-    (texts::ACCEPT, texts::FROM_API_SERVER, "apiserver"),
-    (texts::MOUNT, texts::BY_KUBELET, "kubelet"),
-    (texts::SANDBOX, texts::BY_PLUGIN, "runtime"),
-    (texts::PULL, texts::BY_RUNTIME, "runtime"),
-    (texts::START, texts::BY_RUNTIME, "runtime"),
-    (texts::REPORT, texts::TO_API_SERVER, "apiserver"),
-];
+const CLOUD: &str = "M7 19a4.500 4.500 0 0 1-.500-9 6 6 0 0 1 11.500 1 4 4 0 0 1-.500 8z";
+const VOLUMES_MAX: usize = 2;
 
-pub(super) fn sentence(start: Option<&PodStart>, lang: Lang) -> Message {
-    let Some(PodStart { pod, stages }) = start else { return texts::NO_POD.into() };
-    let find = |progress: Progress| stages.iter().position(|it| it.0 == progress);
-    match (find(Progress::Failed), find(Progress::Running).or(find(Progress::NotReached))) {
-        (Some(at), _) => texts::start_failed(pod, STEPS[at].0[lang]),
-        (None, Some(at)) => texts::starting(pod, STEPS[at].0[lang]),
-        (None, None) => texts::started(pod),
+fn name(start: &PodStart, kind: PhaseKind, lang: Lang) -> String {
+    let container = |at: usize| start.containers[at].name.as_str();
+    let message = match kind {
+        PhaseKind::Admit => texts::ADMIT.into(),
+        PhaseKind::Mount => texts::MOUNT.into(),
+        PhaseKind::Sandbox => texts::SANDBOX.into(),
+        PhaseKind::Pull(at) => texts::pull(container(at)),
+        PhaseKind::Run(at) if start.containers[at].is_init => texts::run_init(container(at)),
+        PhaseKind::Run(at) => texts::start(container(at)),
+        PhaseKind::Probe(at) => texts::probe(container(at)),
+        PhaseKind::Report => texts::REPORT.into(),
+    };
+    message.plain(lang)
+}
+
+pub(super) fn sentence(start: &PodStart, lang: Lang) -> Message {
+    let find = |progress: Progress| start.phases.iter().find(|it| it.progress == progress);
+    let pod = &start.pod;
+    let step = |it: &Phase| name(start, it.kind, lang);
+    match (find(Failed), find(Running)) {
+        (Some(phase), _) => texts::failed(pod, &step(phase), &phase.detail),
+        (_, Some(phase)) if phase.kind == PhaseKind::Mount && !phase.detail.is_empty() => {
+            texts::waits(pod, &phase.detail)
+        }
+        (_, Some(phase)) => texts::starting(pod, &step(phase)),
+        _ => texts::started(pod, start.phases.iter().map(|it| it.to).max().unwrap_or_default()),
     }
 }
 
-pub(super) fn picture(cx: Context<'_>, start: Option<&PodStart>) -> Element {
-    let mut steps = group("starting inside__panel");
-    for (at, (name, actor, symbol)) in STEPS.into_iter().enumerate() {
-        let (progress, detail) = start.map(|it| it.stages[at].clone()).unzip();
-        let progress = progress.unwrap_or(Progress::NotReached);
-        let detail = match progress {
-            Progress::Skipped => cx.label("starting__detail inside__note", texts::NOTHING_TO_DO),
-            _ => text("starting__detail", &detail.unwrap_or_default()),
+struct Layout {
+    lanes: Rect,
+    room: Rect,
+    server: Point,
+    registry: Point,
+    kubelet: Point,
+    runtime: Point,
+    pod: Rect,
+}
+
+impl Layout {
+    fn new(canvas: &Canvas<'_>) -> Self {
+        let Canvas { w, h, is_narrow, .. } = *canvas;
+        let (lanes, room) = match is_narrow {
+            true => {
+                (Rect::new(4.0, 162.0, w - 8.0, h - 164.0), Rect::new(4.0, 42.0, w - 8.0, 116.0))
+            }
+            false => {
+                (Rect::new(6.0, 6.0, 290.0, h - 12.0), Rect::new(306.0, 84.0, w - 312.0, h - 90.0))
+            }
         };
-        let step = stage("starting__step", progress)
-            .with(glyph(symbol).with(mark(progress)))
-            .with(cx.label("inside__name", name))
-            .with(cx.label("inside__note", actor))
-            .with(detail);
-        steps.push(step);
+        let sky = room.y / 2.0 - 1.0;
+        let inset = if is_narrow { 12.0 } else { 30.0 };
+        let pod =
+            Rect::new(room.x + 126.0, room.y + inset, room.w - 134.0, room.h - 2.0 * inset - 18.0);
+        let y = pod.y + pod.h * 0.4;
+        Self {
+            lanes,
+            room,
+            server: at(room.x + 32.0, sky),
+            registry: at(room.right() - 100.0, sky),
+            kubelet: at(room.x + 32.0, y),
+            runtime: at(room.x + 90.0, y),
+            pod,
+        }
     }
-    let pod = start.map(|it| group("inside__row").with(text("inside__pill", &it.pod)));
-    group("inside__stack").with(pod).with(steps)
+
+    fn container(&self, index: usize, count: usize) -> Point {
+        at(self.pod.x + self.pod.w * (index as f64 + 0.5) / count as f64, self.kubelet.y)
+    }
+}
+
+pub(super) fn draw(canvas: &mut Canvas<'_>, start: &PodStart, before: Option<&Inside>) {
+    let known: &[Phase] = match before {
+        Some(Inside::Kubelet(before)) if before.pod == start.pod => &before.phases,
+        _ => &[],
+    };
+    let layout = Layout::new(canvas);
+    let Canvas { lang, is_narrow, .. } = *canvas;
+    canvas.back.rect("plane", layout.lanes, 14.0);
+    room(&mut canvas.back, layout.room);
+    canvas.back.rect("ghost faint", layout.pod, 10.0);
+    let mut cues: Vec<Cue> = Vec::new();
+    for phase in &start.phases {
+        let is_known =
+            known.iter().any(|it| (it.kind, it.progress) == (phase.kind, phase.progress));
+        canvas.play_if(!is_known && phase.progress != Skipped);
+        let cue = if phase.progress == NotReached { Cue::Future } else { canvas.beat(1000.0) };
+        travel(canvas, &layout, start, phase, cue);
+        build(canvas, &layout, start, phase, cue);
+        cues.push(cue);
+    }
+    lanes(canvas, layout.lanes, start, &cues);
+    let svg = &mut canvas.front;
+    let more = match start.more_containers {
+        0 => start.pod.to_string(),
+        more => texts::more_containers(more).plain(lang),
+    };
+    chassis(svg, "", layout.room, &start.node, &fitted(&more, layout.room.w - 130.0));
+    hub(svg, layout.server, if is_narrow { 20.0 } else { 27.0 }, map::API_SERVER[lang]);
+    program(svg, Icon::Path(CLOUD), layout.registry, 16.0, false);
+    svg.left("soft", layout.registry.x + 22.0, layout.registry.y, texts::REGISTRY[lang]);
+    for (center, symbol, name) in
+        [(layout.kubelet, "kubelet", "kubelet"), (layout.runtime, "runtime", texts::RUNTIME[lang])]
+    {
+        program(svg, Icon::Program(symbol), center, 16.0, false);
+        svg.centered("bold soft", center.x, center.y + 27.0, name);
+    }
+}
+
+/// Lets what a phase sends travel.
+fn travel(canvas: &mut Canvas<'_>, layout: &Layout, start: &PodStart, phase: &Phase, cue: Cue) {
+    let Layout { server, registry, kubelet, runtime, pod, .. } = *layout;
+    let below = server.y + if canvas.is_narrow { 22.0 } else { 30.0 };
+    let above = kubelet.y - 20.0;
+    let (kind, way) = match phase.kind {
+        PhaseKind::Admit => {
+            (BeatKind::Watch, lane(&[(server.x - 6.0, below), (server.x - 6.0, above)]))
+        }
+        PhaseKind::Report if phase.progress == Passed => {
+            (BeatKind::Write, lane(&[(server.x + 6.0, above), (server.x + 6.0, below + 3.0)]))
+        }
+        PhaseKind::Sandbox | PhaseKind::Run(_)
+            if phase.progress != Running || phase.kind != PhaseKind::Sandbox =>
+        {
+            (BeatKind::Request, lane(&[(kubelet.x, kubelet.y), (pod.x - 5.0, kubelet.y)]))
+        }
+        PhaseKind::Pull(_) => {
+            let way = [(registry.x, registry.y), (runtime.x, registry.y), (runtime.x, above)];
+            (BeatKind::Entry, lane(&way))
+        }
+        PhaseKind::Probe(index) => {
+            let x = layout.container(index, start.containers.len()).x;
+            let y = pod.y - 7.0;
+            let side = kubelet.x + 20.0;
+            let way = [
+                (kubelet.x, kubelet.y),
+                (side, kubelet.y - 18.0),
+                (side, y),
+                (x, y),
+                (x, kubelet.y - 22.0),
+            ];
+            (BeatKind::Check, lane(&way))
+        }
+        _ => return,
+    };
+    match (phase.progress, phase.kind) {
+        (Failed, PhaseKind::Pull(_)) => {
+            let half = lane(&[(registry.x, registry.y), (registry.x - 44.0, registry.y)]);
+            canvas.travel(cue, BeatKind::Refused, &[&half], Ending::Stop);
+        }
+        _ => canvas.travel(cue, kind, &[&way], Ending::Arrow),
+    }
+}
+
+/// Draws what a phase adds to the pod.
+fn build(canvas: &mut Canvas<'_>, layout: &Layout, start: &PodStart, phase: &Phase, cue: Cue) {
+    let pod = layout.pod;
+    let count = start.containers.len();
+    let size = (pod.h * 0.42).min(pod.w / count as f64 - 12.0).min(50.0);
+    let has_passed = phase.progress == Passed;
+    match phase.kind {
+        PhaseKind::Mount => volumes(&mut canvas.front, pod, start, has_passed, cue),
+        PhaseKind::Sandbox if has_passed => {
+            canvas.back.grow(cue, at(pod.x, layout.kubelet.y), "0,0", &mut |svg| {
+                svg.tinted(start.slot, &mut |svg| svg.rect("tag owner tinted", pod, 10.0));
+            });
+            let center =
+                at(pod.right() - width_of(&start.address) / 2.0 - 12.0, pod.bottom() - 6.0);
+            if !start.address.is_empty() {
+                canvas.front.from(cue.end(), &mut |svg| pill(svg, "part", center, &start.address));
+            }
+        }
+        PhaseKind::Run(index) => {
+            let center = layout.container(index, count);
+            let container = &start.containers[index];
+            let is_probed = |it: &Phase| it.kind == PhaseKind::Probe(index);
+            let look = match phase.progress {
+                Failed => PodDisplayState::Failed,
+                Passed if container.is_init => PodDisplayState::Unknown,
+                _ if start.phases.iter().any(is_probed) => PodDisplayState::Waiting,
+                _ => PodDisplayState::Ready,
+            };
+            canvas.back.shape("record faint dashed", HEXAGON, center, size);
+            let svg = &mut canvas.front;
+            let half = pod.w / count as f64 / 2.0;
+            match canvas.is_narrow && count <= 2 {
+                true => {
+                    let name = fitted(&container.name, half - size / 2.0);
+                    svg.left("soft", center.x + size / 2.0 + 2.0, center.y + 8.0, &name);
+                }
+                false => {
+                    let name = fitted(&container.name, 2.0 * half);
+                    svg.centered("soft", center.x, center.y + size / 2.0 + 9.0, &name);
+                }
+            }
+            let mark = PodMark { name: container.name.clone(), slot: start.slot, look };
+            svg.grow(cue, at(center.x, center.y + size / 2.0), "0,0", &mut |svg| {
+                cube(svg, &mark, center, size)
+            });
+            if phase.progress == Failed || has_passed && container.is_init {
+                svg.from(cue.end(), &mut |svg| {
+                    verdict(svg, has_passed, at(center.x + size * 0.4, center.y - size * 0.3))
+                });
+            }
+        }
+        PhaseKind::Probe(index) if has_passed => {
+            let center = layout.container(index, count);
+            let mark =
+                PodMark { name: start.pod.clone(), slot: start.slot, look: PodDisplayState::Ready };
+            canvas.front.from(cue.end(), &mut |svg| cube(svg, &mark, center, size));
+        }
+        PhaseKind::Report => {
+            let has_failed = start.phases.iter().any(|it| it.progress == Failed);
+            let tone = match has_passed {
+                true => "ok",
+                false if has_failed => "bad",
+                false => "gold",
+            };
+            let is_ready = has_passed && start.status == "Running";
+            let status = if is_ready { texts::READY[canvas.lang] } else { &start.status };
+            let status = fitted(status, layout.registry.x - layout.server.x - 70.0);
+            let center = at(
+                layout.server.x + 40.0 + width_of(&status) / 2.0,
+                layout.server.y - if canvas.is_narrow { 9.0 } else { 20.0 },
+            );
+            let shown = if has_passed { cue.end() } else { Cue::Past };
+            canvas.front.from(shown, &mut |svg| {
+                svg.centered(&format!("bold {tone}"), center.x, center.y, &status)
+            });
+        }
+        _ => {}
+    }
+}
+
+fn volumes(svg: &mut Svg, pod: Rect, start: &PodStart, is_mounted: bool, cue: Cue) {
+    let shown = &start.volumes[..start.volumes.len().min(VOLUMES_MAX)];
+    // The pod's address takes the rest of the row.
+    let width = (pod.w - 124.0) / shown.len().max(1) as f64;
+    let y = pod.bottom() - 12.0;
+    for (index, name) in shown.iter().enumerate() {
+        let x = pod.x + 8.0 + index as f64 * width;
+        let bounds = Rect::new(x, y - 8.0, 16.0, 16.0);
+        drum(svg, "outlined", bounds, 6.0);
+        svg.left("", x + 20.0, y, &fitted(name, width - 22.0));
+        let tone = if is_mounted { "now" } else { "gold outlined" };
+        svg.grow(cue, at(x, y + 8.0), "1,0", &mut |svg| drum(svg, tone, bounds, 6.0));
+    }
+    if start.volumes.len() > shown.len() {
+        svg.right("", pod.right() - 98.0, y, &format!("+{}", start.volumes.len() - shown.len()));
+    }
+}
+
+/// Draws each phase as a bar on the time since the pod's arrival.
+fn lanes(canvas: &mut Canvas<'_>, area: Rect, start: &PodStart, cues: &[Cue]) {
+    let lang = canvas.lang;
+    let is_idle_pull =
+        |it: &Phase| matches!((it.kind, it.progress), (PhaseKind::Pull(_), Skipped | NotReached));
+    let mut rows: Vec<(&Phase, Cue)> =
+        start.phases.iter().zip(cues.iter().copied()).filter(|it| !is_idle_pull(it.0)).collect();
+    // What has no room goes: first what is over, and then what is furthest off.
+    while rows.len() as f64 * 14.0 > area.h - 6.0 {
+        let is_over = |it: &(&Phase, Cue)| matches!(it.0.progress, Passed | Skipped);
+        rows.remove(rows.iter().position(is_over).unwrap_or(rows.len() - 1));
+    }
+    let pitch = ((area.h - 6.0) / rows.len() as f64).min(36.0);
+    let top = area.centre().y - pitch * (rows.len() as f64 - 1.0) / 2.0;
+    let axis = area.x + 164.0;
+    let room = area.right() - axis - 54.0;
+    let total = rows.iter().map(|it| it.0.to.as_secs_f64()).fold(0.001, f64::max);
+    canvas.back.path(
+        "wire faint",
+        &lane(&[(axis, top - 8.0), (axis, area.bottom() + area.y - top + 8.0)]).path(),
+    );
+    for (index, (phase, cue)) in rows.into_iter().enumerate() {
+        let y = top + index as f64 * pitch;
+        let svg = &mut canvas.front;
+        let label = fitted(&name(start, phase.kind, lang), 152.0);
+        let (tone, ink) = match phase.progress {
+            Passed => ("ok", "ink"),
+            Failed => ("bad", "bold bad"),
+            Running => ("now", "bold now"),
+            _ => ("", ""),
+        };
+        if tone.is_empty() {
+            svg.left("", area.x + 10.0, y, &label);
+            continue;
+        }
+        svg.until(cue, &mut |svg| svg.left("", area.x + 10.0, y, &label));
+        svg.from(cue, &mut |svg| svg.left(ink, area.x + 10.0, y, &label));
+        let [from, to] = [phase.from, phase.to].map(|it| axis + room * it.as_secs_f64() / total);
+        let bar = Rect::new(from, y - 5.0, (to - from).max(4.0), 10.0);
+        svg.grow(cue, at(from, y), "0,1", &mut |svg| svg.rect(&format!("solid {tone}"), bar, 2.0));
+        let took = phase.to.saturating_sub(phase.from);
+        if took.as_millis() > 0 {
+            svg.from(cue.end(), &mut |svg| svg.left("", bar.right() + 4.0, y, &span(took)));
+        }
+    }
 }

@@ -1,92 +1,108 @@
-//! The close-up of a component, as a tree of [`Element`]s that `style/close-up-component.css`
-//! lays out.
+//! Draws the close-ups of the components and of a Service as films, and words their sentences.
+//!
+//! Each module has one close-up. A film plays what is new since the view that was shown before it.
+//!
+//! Invariant: what has no room is left out, and counted in a note.
 
 mod apiserver;
-mod controllers;
+mod controller;
 mod etcd;
 mod kubelet;
+mod nodes;
+mod rollout;
 mod scheduler;
+pub mod service;
+mod telemetry;
 
+use orrery_i18n::story::kind_name;
 use orrery_i18n::{Lang, Message, close_up as texts};
-use orrery_view::close_up::{ComponentView, Inside, Progress};
+use orrery_view::close_up::{Component, ComponentView, Inside};
+use orrery_view::subject::Part;
 
-use crate::pod_card::element::{group, icon, prose, text};
-use crate::pod_card::{Content, Context, Element};
+use crate::drawing::film::{Canvas, Film, Screen, shoot};
+use crate::drawing::shapes::{Icon, at, program};
 
 /// Returns the name of a close-up.
 pub fn title(view: &ComponentView, lang: Lang) -> String {
-    let title: Message = match &view.inside {
-        Inside::Apiserver(..) => texts::INSIDE_API_SERVER.into(),
-        Inside::Scheduler(..) => texts::INSIDE_SCHEDULER.into(),
-        Inside::ReplicaSet(_) => texts::INSIDE_REPLICA_SETS.into(),
-        Inside::Nodes(_) => texts::INSIDE_NODES.into(),
-        Inside::Etcd(_) => texts::INSIDE_ETCD.into(),
-        Inside::Kubelet(node, _) => texts::inside_kubelet(node),
+    let title: Message = match (&view.component, &view.inside) {
+        (Component::Apiserver, _) => texts::INSIDE_API_SERVER.into(),
+        (Component::Scheduler, _) => texts::INSIDE_SCHEDULER.into(),
+        (Component::Controller(id), _) if id.kind == "Service" => {
+            texts::inside_controller("EndpointSlice")
+        }
+        (Component::Controller(id), _) => texts::inside_controller(kind_name(&id.kind, lang)),
+        (Component::NodeController, _) => texts::INSIDE_NODES.into(),
+        (Component::Etcd, _) => texts::INSIDE_ETCD.into(),
+        (Component::Kubelet(_), Inside::Kubelet(start)) => texts::inside_kubelet(&start.node),
+        (Component::Kubelet(node), _) if !node.is_empty() => texts::inside_kubelet(node),
+        (Component::Kubelet(_), _) => texts::INSIDE_KUBELET.into(),
+        (Component::Telemetry, _) => texts::TELEMETRY.into(),
     };
     title.brief(lang)
 }
 
+/// Returns the name of the symbol by which the map shows a component.
+pub const fn symbol(component: &Component) -> &'static str {
+    match component.part() {
+        Part::Apiserver => "apiserver",
+        Part::Scheduler => "scheduler",
+        Part::Controllers => "controllers",
+        Part::Etcd => "etcd",
+        _ => "kubelet",
+    }
+}
+
 /// Returns the sentence that says what the picture shows. Backticks enclose names.
 pub fn sentence(view: &ComponentView, lang: Lang) -> String {
+    let is_elected = matches!(view.component.part(), Part::Scheduler | Part::Controllers);
     let message: Message = match &view.inside {
-        Inside::Scheduler(..) | Inside::ReplicaSet(_) | Inside::Nodes(_) if !view.is_working => {
-            texts::NO_LEADER.into()
-        }
-        Inside::Etcd(None) => texts::NOT_RUNNING.into(),
+        _ if !view.is_working && is_elected => texts::NO_LEADER.into(),
         _ if !view.is_working => texts::NOT_RUNNING.into(),
-        Inside::Apiserver(request, _) => apiserver::sentence(request.as_ref(), lang),
-        Inside::Scheduler(_, placement) => scheduler::sentence(placement.as_ref()),
-        Inside::ReplicaSet(replicas) => controllers::replicas_sentence(replicas.as_ref()),
-        Inside::Nodes(heartbeats) => controllers::nodes_sentence(heartbeats),
-        Inside::Etcd(Some(database)) => texts::holds(database.keys, database.revision),
-        Inside::Kubelet(_, start) => kubelet::sentence(start.as_ref(), lang),
+        Inside::Idle => invitation(&view.component, lang),
+        Inside::Apiserver(request) => apiserver::sentence(request, lang),
+        Inside::Scheduler(placement) => scheduler::sentence(placement, lang),
+        Inside::Controller(it) => controller::sentence(it, lang),
+        Inside::Deployment(it) => rollout::sentence(it),
+        Inside::Nodes(heartbeats) => nodes::sentence(heartbeats),
+        Inside::Etcd(database) => etcd::sentence(database, lang),
+        Inside::Kubelet(start) => kubelet::sentence(start, lang),
+        Inside::Telemetry(it) => telemetry::sentence(it),
     };
     message.brief(lang)
 }
 
-/// Draws the title and the sentence.
-pub fn headline(cx: Context<'_>, view: &ComponentView) -> Element {
-    let title = text("close-up__lead", &format!("{} ", title(view, cx.lang)));
-    group("").with(title).with(prose("", &sentence(view, cx.lang)))
+fn invitation(component: &Component, lang: Lang) -> Message {
+    match component {
+        Component::Apiserver => texts::apiserver::NO_REQUEST.into(),
+        Component::Scheduler => texts::scheduler::NO_DECISION.into(),
+        Component::Controller(id) => texts::controller::no_object(kind_name(&id.kind, lang)),
+        Component::NodeController => texts::nodes::NO_NODE.into(),
+        Component::Etcd => texts::NOT_RUNNING.into(),
+        Component::Kubelet(_) => texts::kubelet::NO_POD.into(),
+        Component::Telemetry => texts::telemetry::NO_POD.into(),
+    }
 }
 
-pub fn picture(cx: Context<'_>, view: &ComponentView) -> Element {
-    let picture = match &view.inside {
-        Inside::Apiserver(request, watchers) => apiserver::picture(cx, request.as_ref(), watchers),
-        Inside::Scheduler(queue, placement) => scheduler::picture(cx, queue, placement.as_ref()),
-        Inside::ReplicaSet(it) => controllers::replicas(cx, it.as_ref(), view.is_working),
-        Inside::Nodes(heartbeats) => controllers::nodes(cx, heartbeats),
-        Inside::Etcd(database) => etcd::picture(cx, database.as_ref()),
-        Inside::Kubelet(_, start) => kubelet::picture(cx, start.as_ref()),
-    };
-    group("inside").class_if("inside--down", !view.is_working).with(picture)
+/// Draws a close-up. `before` is the view that was shown until this one's record.
+pub fn film(view: &ComponentView, before: Option<&ComponentView>, screen: Screen<'_>) -> Film {
+    // After a rewind or a choice, nothing follows from what was shown.
+    let before = before.filter(|it| it.component == view.component && it.record <= view.record);
+    let since = before.map(|it| it.record);
+    let before = before.map(|it| &it.inside);
+    shoot(screen, &|canvas| match &view.inside {
+        Inside::Idle => idle(canvas, &view.component),
+        Inside::Apiserver(request) => apiserver::draw(canvas, request),
+        Inside::Scheduler(placement) => scheduler::draw(canvas, placement),
+        Inside::Controller(it) => controller::draw(canvas, it),
+        Inside::Deployment(it) => rollout::draw(canvas, it, before),
+        Inside::Nodes(heartbeats) => nodes::draw(canvas, heartbeats, before),
+        Inside::Etcd(database) => etcd::draw(canvas, database, since),
+        Inside::Kubelet(start) => kubelet::draw(canvas, start, before),
+        Inside::Telemetry(it) => telemetry::draw(canvas, it),
+    })
 }
 
-/// Returns a group that has the colors of a stage's progress.
-fn stage(class: &str, progress: Progress) -> Element {
-    let tone = match progress {
-        Progress::Passed => "inside--passed",
-        Progress::Failed => "inside--failed",
-        Progress::Running => "inside--running",
-        Progress::NotReached | Progress::Skipped | Progress::Unknown => "inside--idle",
-    };
-    group(class).class_if(tone, true)
-}
-
-/// Returns the disc with a tick or a cross.
-fn mark(progress: Progress) -> Element {
-    let symbol = match progress {
-        Progress::Passed => Some("check"),
-        Progress::Failed => Some("close"),
-        Progress::Running => Some("more"),
-        Progress::Skipped => Some("minus"),
-        Progress::NotReached | Progress::Unknown => None,
-    };
-    group("inside__mark").with(symbol.map(icon))
-}
-
-/// Returns the symbol by which the map shows a program.
-fn glyph(name: &str) -> Element {
-    let symbol = Content::Symbol { href: format!("#g-{name}"), view_box: "0 0 24 24" };
-    group("inside__disc").with(Element::new("map__glyph", symbol))
+fn idle(canvas: &mut Canvas<'_>, component: &Component) {
+    let center = at(canvas.w / 2.0, canvas.h / 2.0);
+    program(&mut canvas.front, Icon::Program(symbol(component)), center, 48.0, false);
 }

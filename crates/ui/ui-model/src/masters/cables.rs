@@ -7,8 +7,8 @@ use orrery_view::masters::layout::Detail;
 use orrery_view::masters::{Cable, Health};
 use orrery_view::subject::Location;
 
-use super::svg::{Anchor, width_of};
 use super::{Canvas, marks};
+use crate::drawing::svg::{Anchor, width_of};
 
 /// The size of a plug, and the most characters of its name.
 const PLUG: (f64, f64) = (56.0, 18.0);

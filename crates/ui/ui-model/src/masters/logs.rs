@@ -7,8 +7,8 @@ use orrery_view::masters::entry::{EntryView, Log};
 use orrery_view::raft::EntryState;
 
 use super::machine::role;
-use super::svg::{Anchor, LETTER, Svg, width_of};
 use super::{Canvas, marks};
+use crate::drawing::svg::{Anchor, LETTER, Svg, width_of};
 
 /// The distance between hairlines, and the heights of a later row and of the commit line's words.
 const HAIRLINE: f64 = 3.5;

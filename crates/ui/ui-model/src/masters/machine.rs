@@ -8,8 +8,8 @@ use orrery_view::masters::{ELECTED, Master, Member, Program};
 use orrery_view::node::Power;
 use orrery_view::subject::{Location, Part};
 
-use super::svg::{Anchor, width_of};
 use super::{Canvas, marks};
+use crate::drawing::svg::{Anchor, width_of};
 
 /// Returns the word for a member's state, and its modifiers.
 pub(super) const fn role(member: Member) -> (Texts, &'static str) {

@@ -4,7 +4,8 @@ use orrery_view::geometry::{Point, Rect};
 use orrery_view::masters::layout::disc;
 use orrery_view::masters::{Lease, Quorum};
 
-use super::svg::Svg;
+pub(super) use crate::drawing::shapes::{CHECK, CROSS, drum, sheet, sign};
+use crate::drawing::svg::Svg;
 
 /// Paths in a square of 24 units.
 pub const HEART: &str = "M12 21C6 16 2.500 12.500 2.500 8.500a5 5 0 0 1 9.500-2 5 5 0 0 1 9.500 2c0 4-3.500 7.500-9.500 12.500z";
@@ -13,15 +14,7 @@ pub const KEY: &str =
 pub const CROWN: &str = "M4 19L2 6l6 4.500L12 3l4 7.500L22 6l-2 13z";
 pub const USER: &str = "M8 8a4 4 0 1 0 8 0 4 4 0 1 0-8 0M4 21a8 7 0 0 1 16 0";
 pub(super) const POWER: &str = "M12 3v9M6.500 6.500a8 8 0 1 0 11 0";
-pub(super) const CHECK: &str = "M5 12.500l5 5 9-10";
 pub(super) const ALERT: &str = "M12 5v8M12 18.500v.500";
-pub(super) const CROSS: &str = "M6 6l12 12M18 6L6 18";
-
-/// Draws a small disc of one color, with a mark on it.
-pub(super) fn sign(svg: &mut Svg, tone: &str, mark: &str, center: Point) {
-    svg.oval(&format!("sign {tone}"), disc(center, 8.5));
-    svg.shape(&format!("mark {tone}"), mark, center, 10.0);
-}
 
 pub(super) fn heart(svg: &mut Svg, center: Point) {
     svg.oval("bead gold", disc(center, 9.0));
@@ -60,30 +53,4 @@ pub(super) fn gauge(svg: &mut Svg, (center, radius): (Point, f64), quorum: Quoru
     let needle = format!("M{x:.1} {:.1}v-15l-4-7h8l-4 7", y - radius + 8.0);
     svg.group(&rotation, &mut |svg| svg.path("needle", &needle));
     svg.centered("count", x, y - 6.0, &format!("{}/{}", quorum.present, quorum.voters));
-}
-
-/// Draws a sheet of paper with a folded corner.
-pub(super) fn sheet(svg: &mut Svg, modifiers: &str, Rect { x, y, w, h }: Rect) {
-    let outline = format!(
-        "M{:.1} {y:.1}h{:.1}l8 8v{:.1}q0 3-3 3h{:.1}q-3 0-3-3v{:.1}q0-3 3-3",
-        x + 3.0,
-        w - 11.0,
-        h - 11.0,
-        6.0 - w,
-        6.0 - h
-    );
-    svg.path(&format!("sheet {modifiers}"), &outline);
-}
-
-/// Draws etcd's drum, whose lid is `lid` high.
-pub(super) fn drum(svg: &mut Svg, modifiers: &str, Rect { x, y, w, h }: Rect, lid: f64) {
-    let wall = h - lid;
-    let body = format!(
-        "M{x:.1} {:.1}v{wall:.1}a{:.1} {:.1} 0 0 0 {w:.1} 0v-{wall:.1}",
-        y + lid / 2.0,
-        w / 2.0,
-        lid / 2.0
-    );
-    svg.path(&format!("drum {modifiers}"), &body);
-    svg.oval(&format!("lid {modifiers}"), Rect::new(x, y, w, lid));
 }

@@ -9,7 +9,6 @@ mod cables;
 mod logs;
 mod machine;
 pub mod marks;
-mod svg;
 mod workers;
 
 use orrery_i18n::{Lang, map, masters as texts};
@@ -18,8 +17,8 @@ use orrery_view::masters::layout::{Detail, Layout, disc};
 use orrery_view::masters::{ControlPlane, MastersView};
 use orrery_view::subject::Location;
 
+use crate::drawing::svg::{self, Anchor, Svg};
 pub use machine::state_of;
-use svg::{Anchor, Svg};
 
 /// The layers of the picture. What travels passes between `back` and `front`.
 #[derive(Clone, PartialEq, Debug, Default)]

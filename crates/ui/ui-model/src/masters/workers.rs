@@ -6,18 +6,11 @@ use orrery_view::map::route::Lane;
 use orrery_view::masters::layout::{Place, disc};
 use orrery_view::masters::{Load, PodMark};
 use orrery_view::node::Power;
-use orrery_view::pod::PodDisplayState;
 use orrery_view::subject::{Location, Part};
 
-use super::svg::{Anchor, Svg};
 use super::{Canvas, marks};
-
-/// The outline of a cube, and two of its faces, in a square of 24 units.
-const CUBE: [&str; 3] = [
-    "M12 0l10.400 6v12L12 24 1.600 18V6z",
-    "M1.600 6L12 12l10.400-6L12 0z",
-    "M12 24V12l10.400-6v12z",
-];
+use crate::drawing::shapes::{HEXAGON, cube};
+use crate::drawing::svg::Anchor;
 
 impl Canvas<'_> {
     pub(super) fn workers(&mut self) {
@@ -180,21 +173,7 @@ impl Canvas<'_> {
             true => Point::new(plane.x + 20.0, plane.y + 42.0),
             false => Point::new(plane.right() - super::svg::width_of(&text) - 32.0, plane.y + 13.0),
         };
-        self.front.shape("seat gold", CUBE[0], at, 17.0);
+        self.front.shape("seat gold", HEXAGON, at, 17.0);
         self.front.text("bold gold", Anchor::Start, Point::new(at.x + 13.0, at.y), &text);
     }
-}
-
-fn cube(svg: &mut Svg, pod: &PodMark, center: Point, size: f64) {
-    let state = match pod.look {
-        PodDisplayState::Ready => "ready",
-        PodDisplayState::Failed => "bad",
-        PodDisplayState::Unknown => "off",
-        _ => "outlined",
-    };
-    svg.group(&format!(r#"style="--owner:var(--owner-{})""#, pod.slot), &mut |svg| {
-        for (face, path) in ["cube", "cube-top", "cube-side"].iter().zip(CUBE) {
-            svg.shape(&format!("{face} {state}"), path, center, size);
-        }
-    });
 }

@@ -1,12 +1,12 @@
 //! The close-up of a Service: its clients, its endpoints, recent requests and the kube-proxy rules
 //! that they matched.
 //!
-//! Each node is a column, with clients above its rules and endpoints below. One request is drawn at
-//! a time. It passes through the rules of the sender's node, never "through the Service", because a
-//! Service is not a machine.
+//! Each node is a column, with its rules above its pods. One request is drawn at a time. It passes
+//! through the rules of a node, never "through the Service", because a Service is not a machine.
 
 mod command;
 mod grid;
+mod journey;
 
 use std::time::Duration;
 
@@ -18,7 +18,8 @@ use super::subject::ObjectId;
 use crate::Bilingual;
 
 pub use command::{REQUEST_COUNT, send_command};
-pub use grid::{Wires, columns};
+pub use grid::columns;
+pub use journey::{Entry, Journey, Rewrite, Users};
 
 /// The content of the close-up.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
@@ -34,11 +35,12 @@ pub struct NetworkView {
     pub services: Vec<ObjectId>,
     /// Recent requests, newest first.
     pub requests: Vec<RequestRow>,
-    /// The path of the selected request.
-    pub path: Option<RequestPath>,
     /// The rules to show: those that the selected request passed through, and those of the node
     /// that the user chose.
     pub rules: Vec<NodeRules>,
+    /// The selected request, or else the latest one.
+    pub journey: Option<Journey>,
+    pub users: Option<Users>,
 }
 
 /// A node, or the overflow column for all remaining nodes.
@@ -53,6 +55,11 @@ pub struct Column {
     pub rules: RulesSync,
     /// Whether kube-proxy runs on none of the nodes. Its rules outlast it.
     pub lacks_proxy: bool,
+    pub address: SmolStr,
+    /// The range of its pods' addresses.
+    pub pod_range: SmolStr,
+    /// The addresses to which its rules send the Service's first port; `None` if they lack it.
+    pub targets: Option<Vec<SmolStr>>,
 }
 
 /// The sync state of a node's kube-proxy rules, best first.
@@ -98,6 +105,8 @@ pub struct ServiceSheet {
     pub ports: Vec<SmolStr>,
     /// The ports on which every node accepts its connections.
     pub node_ports: Vec<u16>,
+    /// Its first port.
+    pub port: u16,
     /// The selector: `app=web`.
     pub selector: SmolStr,
     /// The number of addresses in its EndpointSlices.
@@ -176,39 +185,6 @@ pub enum RequestOutcome {
     ErrorStatus(u16),
     /// Received no response; holds the reason in English and Korean.
     Failed(Bilingual<SmolStr>),
-}
-
-/// The path of a request, with the indices of its trace steps.
-#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
-pub struct RequestPath {
-    /// The column of the sending node; `None` for the user's own machine.
-    pub from: Option<usize>,
-    /// The client pod: its column and its index in the cell.
-    pub client: Option<(usize, usize)>,
-    /// The destination pod, likewise.
-    pub target: Option<(usize, usize)>,
-    /// The address that the rules chose.
-    pub chosen_address: SmolStr,
-    /// The step of the DNS lookup.
-    pub lookup: Option<usize>,
-    /// The step in which the rules choose an endpoint.
-    pub rules: Option<usize>,
-    /// The step in which the request reaches the pod.
-    pub arrival: Option<usize>,
-    /// The last step, if the request has finished.
-    pub end: Option<usize>,
-    /// The hop at which the request was stopped, if any.
-    pub stopped_at: Option<PathHop>,
-}
-
-/// A hop on a request's path.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub enum PathHop {
-    Client,
-    /// The rules of the client's node.
-    Rules,
-    /// The destination pod.
-    Target,
 }
 
 /// A node's kube-proxy rules for the Services shown.

@@ -1,0 +1,308 @@
+//! A controller's closed loop: it watches, compares and acts.
+
+use orrery_i18n::close_up::controller as texts;
+use orrery_i18n::story::kind_name;
+use orrery_i18n::{Lang, Message, Texts, map};
+use orrery_view::beat::BeatKind;
+use orrery_view::close_up::{ControlLoop, Count, KeyChange, Round};
+use orrery_view::geometry::{Point, Rect};
+use orrery_view::map::route::Lane;
+use orrery_view::masters::layout::disc;
+
+use crate::drawing::film::{Canvas, Cue, Ending};
+use crate::drawing::shapes::{
+    HEXAGON, Icon, at, drum, hub, lane, pill, program, record, sheet, watch_lane,
+};
+use crate::drawing::svg::{Svg, fitted, wrapped};
+
+const EYE: &str = "M2 12q10-13 20 0-10 13-20 0zM9 12a3 3 0 1 0 6 0 3 3 0 1 0-6 0";
+const SCALES: &str = "M12 3v18M7 21h10M4 7h16M5 7l-3 8h6zM19 7l-3 8h6z";
+const PLUS: &str = "M12 4v16M4 12h16";
+const MINUS: &str = "M4 12h16";
+/// The cosine and the sine of ten degrees.
+const TURN: (f64, f64) = (0.984_807_753, 0.173_648_178);
+
+/// Returns the words for what is wanted, for what is present, and for one of those.
+fn nouns(kind: &str) -> [Texts; 3] {
+    match kind {
+        "Service" => [texts::READY_PODS, texts::LISTED, texts::ENDPOINT],
+        "CronJob" => [texts::DUE, texts::STARTED, texts::JOB],
+        _ => [texts::WANTED, texts::PRESENT, texts::POD],
+    }
+}
+
+fn action(it: &ControlLoop, round: &Round, lang: Lang) -> String {
+    let noun = nouns(&it.owner.kind)[2][lang];
+    let things = orrery_i18n::stored::count_of(round.added.unsigned_abs() as usize, noun, lang);
+    let text = match (it.owner.kind == "Service", round.added > 0) {
+        (true, true) => texts::add,
+        (true, false) => texts::remove,
+        (false, true) => texts::create,
+        (false, false) => texts::delete,
+    };
+    text(&things).plain(lang)
+}
+
+pub(super) fn sentence(it: &ControlLoop, lang: Lang) -> Message {
+    let name = &it.owner.name;
+    let Count { wanted, present, .. } = it.round.as_ref().map_or(&it.now, |it| &it.before);
+    let [of_wanted, of_present, _] = nouns(&it.owner.kind).map(|it| it[lang]);
+    let counts = texts::counts(*wanted, of_wanted, *present, of_present).plain(lang);
+    match &it.round {
+        Some(round) => texts::acted(name, &counts, &action(it, round, lang)),
+        None if wanted == present => texts::in_balance(name, &counts),
+        None if it.refusal.is_empty() => texts::differs(name, &counts),
+        None => texts::is_refused(name, &counts, &it.refusal),
+    }
+}
+
+struct Layout {
+    drum: Rect,
+    hub: Point,
+    hub_radius: f64,
+    center: Point,
+    radius: f64,
+}
+
+impl Layout {
+    fn new(canvas: &Canvas<'_>) -> Self {
+        let Canvas { w, h, is_narrow, .. } = *canvas;
+        let drum = match is_narrow {
+            true => Rect::new(4.0, 8.0, 108.0, h - 16.0),
+            false => Rect::new(14.0, 8.0, 190.0, h - 16.0),
+        };
+        let hub_radius = if is_narrow { 23.0 } else { 46.0 };
+        let hub = at(drum.right() + hub_radius + if is_narrow { 16.0 } else { 34.0 }, h / 2.0);
+        let left = hub.x + hub_radius + if is_narrow { 4.0 } else { 24.0 };
+        let radius =
+            ((h - 96.0) / 2.0).min((w - left - if is_narrow { 40.0 } else { 140.0 }) / 2.0);
+        let center = at((left + w) / 2.0 - if is_narrow { 10.0 } else { 40.0 }, h / 2.0);
+        Self { drum, hub, hub_radius, center, radius }
+    }
+
+    /// Returns the point of the loop at tens of degrees, clockwise from the right.
+    fn on_loop(&self, tens: usize) -> Point {
+        let turned = (0..tens).fold((self.radius, 0.0), |(x, y), _| {
+            (x * TURN.0 - y * TURN.1, x * TURN.1 + y * TURN.0)
+        });
+        at(self.center.x + turned.0, self.center.y + turned.1)
+    }
+
+    /// Returns the way from the station at some angle to the next.
+    fn arc(&self, from: usize) -> Lane {
+        Lane((from + 2..=from + 10).map(|tens| self.on_loop(tens)).collect())
+    }
+}
+
+/// The angles of the three stations.
+const WATCH: usize = 24;
+const COMPARE: usize = 0;
+const ACT: usize = 12;
+
+pub(super) fn draw(canvas: &mut Canvas<'_>, it: &ControlLoop) {
+    let layout = Layout::new(canvas);
+    let Canvas { w, h, lang, is_narrow, .. } = *canvas;
+    let Layout { hub: server, hub_radius, .. } = layout;
+    let [watch, act] = [WATCH, ACT].map(|tens| layout.on_loop(tens));
+    let size = if is_narrow { 16.0 } else { 22.0 };
+    let left = server.x + hub_radius + if is_narrow { 4.0 } else { 24.0 };
+    canvas.back.rect("plane", Rect::new(left, 4.0, w - left - 6.0, h - 8.0), 16.0);
+    let kind =
+        if it.owner.kind == "Service" { "EndpointSlice" } else { kind_name(&it.owner.kind, lang) };
+    canvas.front.right(
+        "bold part",
+        w - 16.0,
+        h - 18.0,
+        &orrery_i18n::close_up::controller_of(kind).plain(lang),
+    );
+    canvas.back.oval("bin", disc(layout.center, layout.radius - size));
+    let wall = layout.drum.right();
+    let event = [
+        lane(&[(wall, server.y - 8.0), (server.x - hub_radius - 4.0, server.y - 8.0)]),
+        lane(&[
+            (server.x, server.y - hub_radius),
+            (server.x, watch.y),
+            (watch.x - size - 6.0, watch.y),
+        ]),
+    ];
+    let write = [
+        lane(&[(act.x - size, act.y), (server.x, act.y), (server.x, server.y + hub_radius + 6.0)]),
+        lane(&[(server.x - hub_radius, server.y + 8.0), (wall + 5.0, server.y + 8.0)]),
+    ];
+    let arcs = [WATCH, COMPARE, ACT].map(|tens| layout.arc(tens));
+    event.iter().for_each(|it| watch_lane(&mut canvas.back, it));
+    write.iter().for_each(|it| canvas.back.arrow("faint", it));
+    arcs.iter().for_each(|it| canvas.back.arrow("part strong", it));
+    let round = it.round.as_ref();
+    canvas.keeps_trails = true;
+    canvas.enter("watch");
+    let mut heard = Cue::Future;
+    if let Some((id, change)) = round.and_then(|it| it.cause.as_ref()) {
+        heard = canvas.trip(BeatKind::Watch, &[&event[0], &event[1]]);
+        let text = match change {
+            KeyChange::Created => texts::was_created,
+            KeyChange::Updated => texts::was_changed,
+            KeyChange::Deleted => texts::was_deleted,
+        };
+        let kind = orrery_i18n::stored::short_kind(&id.kind, lang);
+        let lines = wrapped(&text(kind).plain(lang), if is_narrow { 74.0 } else { 140.0 }, 2);
+        canvas.front.from(heard, &mut |svg| {
+            for (line, words) in lines.iter().rev().enumerate() {
+                svg.centered("bold vote", server.x, watch.y - 14.0 - line as f64 * 14.0, words);
+            }
+        });
+    }
+    canvas.enter("compare");
+    let turned = canvas.trip(BeatKind::Request, &[&arcs[0]]).end();
+    let compared = canvas.beat(900.0);
+    canvas.enter("act");
+    let mut acted = canvas.trip(BeatKind::Request, &[&arcs[1]]).end();
+    let mut stored = Cue::Past;
+    if let Some(round) = round {
+        stored = canvas.trip(BeatKind::Write, &[&write[0], &write[1]]).end();
+        let words = action(it, round, lang);
+        let center = at(server.x + if is_narrow { 24.0 } else { 30.0 }, act.y + size + 8.0);
+        canvas.front.from(acted, &mut |svg| pill(svg, "now", center, &words));
+    } else if !it.refusal.is_empty() {
+        let cue = canvas.beat(1000.0);
+        canvas.travel(cue, BeatKind::Refused, &[&write[0]], Ending::Stop);
+    } else {
+        acted = Cue::Future;
+    }
+    canvas.trip(BeatKind::Request, &[&arcs[2]]);
+    let adds = round.is_none_or(|it| it.added > 0);
+    stations(canvas, &layout, adds, [(heard.end(), turned), (turned, acted), (acted, Cue::Future)]);
+    // Once its writes are stored, the loop counts again.
+    let again = if round.is_some() { stored } else { Cue::Future };
+    arithmetic(canvas, &layout, it, round.map_or(&it.now, |it| &it.before), [compared, again]);
+    arithmetic(canvas, &layout, it, &it.now, [again, Cue::Future]);
+    hub(&mut canvas.front, server, hub_radius, map::API_SERVER[lang]);
+    store(canvas, layout.drum, it, stored);
+}
+
+/// Draws the three stations. Each is lit between two cues.
+fn stations(canvas: &mut Canvas<'_>, layout: &Layout, adds: bool, lit: [(Cue, Cue); 3]) {
+    let Canvas { lang, is_narrow, .. } = *canvas;
+    let size = if is_narrow { 16.0 } else { 22.0 };
+    let all = [
+        (WATCH, EYE, texts::WATCH),
+        (COMPARE, SCALES, texts::COMPARE),
+        (ACT, if adds { PLUS } else { MINUS }, texts::ACT),
+    ];
+    for ((tens, icon, name), (from, until)) in all.into_iter().zip(lit) {
+        let center = layout.on_loop(tens);
+        let svg = &mut canvas.front;
+        program(svg, Icon::Path(icon), center, size, false);
+        svg.between(from, until, &mut |svg| program(svg, Icon::Path(icon), center, size, true));
+        let look = "bold ink large";
+        match tens {
+            WATCH => svg.left(look, center.x - 4.0, center.y - size - 12.0, name[lang]),
+            ACT => svg.left(look, center.x + size + 8.0, center.y + size + 8.0, name[lang]),
+            _ if is_narrow => {
+                svg.right(look, center.x + 26.0, center.y - layout.radius + 2.0, name[lang])
+            }
+            _ => svg.left(look, center.x + size + 8.0, center.y, name[lang]),
+        }
+    }
+}
+
+fn arithmetic(
+    canvas: &mut Canvas<'_>,
+    layout: &Layout,
+    it: &ControlLoop,
+    count: &Count,
+    [from, until]: [Cue; 2],
+) {
+    let lang = canvas.lang;
+    let Count { wanted, present, .. } = *count;
+    let [of_wanted, of_present, _] = nouns(&it.owner.kind);
+    let (tone, result) = match wanted.cmp(&present) {
+        std::cmp::Ordering::Greater => ("now", texts::MISSING),
+        std::cmp::Ordering::Less => ("now", texts::SURPLUS),
+        std::cmp::Ordering::Equal => ("ok", texts::AGREE),
+    };
+    let Point { x, y } = layout.center;
+    let difference = wanted.abs_diff(present);
+    let rows = [
+        (-26.0, "", wanted.to_string(), of_wanted),
+        (-4.0, "", present.to_string(), of_present),
+        (26.0, tone, difference.to_string(), result),
+    ];
+    canvas.front.between(from, until, &mut |svg| {
+        for (dy, tone, number, word) in &rows {
+            svg.right(&format!("count {tone}"), x - 16.0, y + dy, number);
+            svg.left(
+                if tone.is_empty() { "soft" } else { tone },
+                x - 10.0,
+                y + dy + 1.0,
+                word[lang],
+            );
+        }
+        svg.path("wire cable", &lane(&[(x - 44.0, y + 10.0), (x + 44.0, y + 10.0)]).path());
+    });
+}
+
+/// Draws etcd with the owner, and with what it has before and after the round's writes.
+fn store(canvas: &mut Canvas<'_>, bounds: Rect, it: &ControlLoop, stored: Cue) {
+    let lang = canvas.lang;
+    let [of_wanted, of_present, _] = nouns(&it.owner.kind);
+    drum(&mut canvas.back, "", bounds, 34.0);
+    let svg = &mut canvas.front;
+    svg.centered("bold ink large", bounds.centre().x, bounds.y + 17.0, "etcd");
+    let owner = Rect::new(bounds.x + 6.0, bounds.y + 44.0, bounds.w - 12.0, 62.0);
+    let x = owner.x + 7.0;
+    sheet(svg, "part tinted", owner);
+    svg.left("", x, owner.y + 13.0, &fitted(kind_name(&it.owner.kind, lang), owner.w - 16.0));
+    svg.left("bold ink", x, owner.y + 28.0, &fitted(&it.owner.name, owner.w - 12.0));
+    let count = |svg: &mut Svg, y: f64, number: u32, word: &str| {
+        let number = number.to_string();
+        svg.left("count", x, y, &number);
+        svg.left("soft", x + 4.0 + number.len() as f64 * 10.0, y + 1.0, word);
+    };
+    let area = Rect::new(
+        x,
+        owner.bottom() + 30.0,
+        owner.w - 12.0,
+        bounds.bottom() - owner.bottom() - 44.0,
+    );
+    let state = |svg: &mut Svg, it: &Count| {
+        count(svg, owner.y + 47.0, it.wanted, of_wanted[lang]);
+        count(svg, owner.bottom() + 16.0, it.present, of_present[lang]);
+        items(svg, area, it);
+    };
+    if let Some(round) = &it.round {
+        svg.until(stored, &mut |svg| state(svg, &round.before));
+    }
+    svg.from(stored, &mut |svg| state(svg, &it.now));
+}
+
+/// Draws a record for each that is present, and an outline for each that is missing.
+fn items(svg: &mut Svg, area: Rect, count: &Count) {
+    const CELL: (f64, f64) = (41.0, 44.0);
+    let across = (area.w / CELL.0) as usize;
+    let room = across * ((area.h / CELL.1) as usize).max(1);
+    let total = count.wanted.max(count.present) as usize;
+    let known = if count.items.len() < count.present as usize { count.items.len() } else { total };
+    let shown = known.min(if total > room { room - 1 } else { room });
+    let place = |index: usize| {
+        let column = (index % across) as f64 + 0.5;
+        at(
+            area.x + column * area.w / across as f64,
+            area.y + 13.0 + (index / across) as f64 * CELL.1,
+        )
+    };
+    for index in 0..shown {
+        let center = place(index);
+        match count.items.get(index) {
+            Some(pod) => {
+                record(svg, pod, center, 26.0);
+                svg.centered("", center.x, center.y + 21.0, &fitted(&pod.name, CELL.0));
+            }
+            None => svg.shape("record now dashed", HEXAGON, center, 26.0),
+        }
+    }
+    if shown < total {
+        let center = place(shown.min(room - 1));
+        svg.centered("bold", center.x, center.y, &format!("+{}", total - shown));
+    }
+}

@@ -1,0 +1,149 @@
+//! The places in a Service's close-up. The nodes and the pods that the request touches come first.
+
+use orrery_view::geometry::{Point, Rect};
+use orrery_view::map::route::Lane;
+use orrery_view::network::{Column, GridPod, Journey, NetworkView, Rewrite};
+use orrery_view::order::sort_by_key;
+
+use crate::drawing::film::Canvas;
+use crate::drawing::shapes::{at, lane};
+
+/// The least widths of a node and of a pod.
+const NODE_MIN: f64 = 164.0;
+const POD_MIN: f64 = 72.0;
+
+pub(super) struct Layout<'a> {
+    pub nodes: Vec<Node<'a>>,
+    /// The numbers of nodes and of pods that have no place.
+    pub left_out: (usize, usize),
+    /// The line between the outside and the nodes, and the one on which requests cross the nodes.
+    pub edge: f64,
+    pub bus: f64,
+    pub user: Point,
+    pub balancer: Point,
+    pub dns: Option<Point>,
+    /// Whether the request is addressed to a pod, so that routes matter in place of rules.
+    pub is_direct: bool,
+}
+
+pub(super) struct Node<'a> {
+    pub column: &'a Column,
+    pub room: Rect,
+    pub rules: Rect,
+    /// Where requests enter and leave its rules.
+    pub door: f64,
+    pub pods: Vec<Place<'a>>,
+    /// The name and the place of a caller that has been deleted since its request.
+    pub former: Option<(&'a str, Point)>,
+}
+
+#[derive(Clone, Copy)]
+pub(super) struct Place<'a> {
+    pub pod: &'a GridPod,
+    pub is_client: bool,
+    pub center: Point,
+    pub width: f64,
+}
+
+impl<'a> Layout<'a> {
+    pub(super) fn new(canvas: &Canvas<'_>, view: &'a NetworkView, has_sheet: bool) -> Self {
+        let Canvas { w, h, is_narrow, .. } = *canvas;
+        let journey = view.journey.as_ref();
+        let has_lookup = journey.is_some_and(|it| it.lookup.is_some());
+        let left = match is_narrow {
+            false if has_sheet && view.service.is_some() => 124.0,
+            false if has_lookup => 104.0,
+            _ => 4.0,
+        };
+        let is_touched = |it: &GridPod| {
+            journey.is_some_and(|own| own.client == it.pod.name || own.target == it.pod.name)
+        };
+        let pods_of = |index: usize| {
+            let clients = view.clients[index].pods.iter().map(|it| (it, true));
+            clients.chain(view.endpoints[index].pods.iter().map(|it| (it, false)))
+        };
+        let has_client = |it: &Journey| {
+            (0..view.columns.len()).flat_map(pods_of).any(|pod| pod.0.pod.name == it.client)
+        };
+        let orphan = journey.filter(|it| !it.client.is_empty() && !has_client(it));
+        let mut indices: Vec<usize> =
+            (0..view.columns.len()).filter(|it| !view.columns[*it].name.is_empty()).collect();
+        sort_by_key(&mut indices, |index| {
+            let is_met = journey.is_some_and(|it| it.node == view.columns[*index].name);
+            let has_end = pods_of(*index).any(|it| is_touched(it.0));
+            (!is_met && !has_end, view.endpoints[*index].pods.is_empty())
+        });
+        indices.truncate(((w - left) / NODE_MIN) as usize);
+        sort_by_key(&mut indices, |index| *index);
+        let spare = (h - 270.0) / 4.0;
+        let edge = 46.0 + spare;
+        let rules_top = edge + 16.0 + spare * 0.5;
+        let bus = rules_top + 104.0 + spare * 1.2;
+        let width = (w - left) / indices.len().max(1) as f64;
+        let node = |(place, index): (usize, &usize)| {
+            let room =
+                Rect::new(left + place as f64 * width, edge + 10.0, width - 4.0, h - edge - 12.0);
+            let mut pods: Vec<(&GridPod, bool)> = pods_of(*index).collect();
+            let former = orphan.filter(|it| it.node == view.columns[*index].name);
+            let taken = usize::from(former.is_some());
+            while pods.len() + taken > (room.w / POD_MIN) as usize {
+                pods.remove(pods.iter().rposition(|it| !is_touched(it.0)).unwrap_or(0));
+            }
+            let pitch = room.w / (pods.len() + taken).max(1) as f64;
+            let center = |slot: usize| at(room.x + (slot as f64 + 0.5) * pitch, h - 76.0);
+            let place = |(at_index, (pod, is_client)): (usize, (&'a GridPod, bool))| Place {
+                pod,
+                is_client,
+                center: center(at_index + taken),
+                width: pitch - 4.0,
+            };
+            let rules = Rect::new(room.x + 6.0, rules_top, room.w - 12.0, 68.0);
+            let pods = pods.into_iter().enumerate().map(place).collect();
+            let former = former.map(|it| (it.client.as_str(), center(0)));
+            let door = rules.right() - 30.0;
+            Node { column: &view.columns[*index], room, rules, door, pods, former }
+        };
+        let nodes: Vec<Node<'a>> = indices.iter().enumerate().map(node).collect();
+        let all_nodes: usize = view.columns.iter().map(|it| it.nodes).sum();
+        let cells = view.clients.iter().chain(&view.endpoints);
+        let all_pods: usize = cells.map(|it| it.pods.len() + it.more).sum();
+        let drawn: usize = nodes.iter().map(|it| it.pods.len()).sum();
+        let y = edge - 24.0;
+        let dns = if left > 100.0 { at(30.0, h - 76.0) } else { at(w - 34.0, y - 6.0) };
+        Self {
+            left_out: (all_nodes - nodes.len(), all_pods - drawn),
+            balancer: at(nodes.first().map_or(w / 2.0, |it| it.door - 36.0).min(w * 0.32), y),
+            nodes,
+            edge,
+            bus,
+            user: at(20.0, y),
+            dns: has_lookup.then_some(dns),
+            is_direct: journey
+                .is_some_and(|it| it.rewrite == Rewrite::None && !it.target.is_empty()),
+        }
+    }
+
+    pub(super) fn node(&self, name: &str) -> Option<&Node<'a>> {
+        self.nodes.iter().find(|it| it.column.name == name)
+    }
+
+    /// Returns a pod's node, and its place there.
+    pub(super) fn pod<'s>(&'s self, name: &str) -> Option<(&'s Node<'a>, Point)> {
+        let mut places =
+            self.nodes.iter().flat_map(|node| node.pods.iter().map(move |it| (node, it)));
+        let present = places.find(|(_, it)| it.pod.pod.name == name);
+        let former = |node: &'s Node<'a>| Some((node, node.former.filter(|it| it.0 == name)?.1));
+        present.map(|(node, it)| (node, it.center)).or_else(|| self.nodes.iter().find_map(former))
+    }
+
+    /// Returns the way from a point outside into a node's rules.
+    pub(super) fn to_door(&self, from: Point, node: &Node<'_>) -> Lane {
+        lane(&[(from.x + 14.0, from.y), (node.door, from.y), (node.door, node.rules.y - 4.0)])
+    }
+
+    /// Returns the way from a node's rules to a pod.
+    pub(super) fn to_pod(&self, node: &Node<'_>, pod: Point) -> Lane {
+        let x = if (pod.x - node.door).abs() < 20.0 { pod.x } else { node.door };
+        lane(&[(x, node.rules.bottom()), (x, self.bus), (pod.x, self.bus), (pod.x, pod.y - 22.0)])
+    }
+}

@@ -1,0 +1,277 @@
+//! A request with its addresses: the lookup, the rewriting, the way between nodes, and the reply.
+//!
+//! `layout` chooses the nodes and the pods that have room, and `journey` plays the request.
+
+mod journey;
+mod layout;
+
+use orrery_i18n::close_up::service as texts;
+use orrery_i18n::{Lang, Message, network};
+use orrery_view::geometry::Rect;
+use orrery_view::masters::PodMark;
+use orrery_view::network::{Entry, Journey, NetworkView, RequestOutcome, Rewrite, RulesSync};
+use orrery_view::pod::PodDisplayState;
+
+use crate::drawing::film::{Canvas, Cue, Film, Screen, Spot, Target, shoot};
+use crate::drawing::shapes::{Icon, at, chassis, cube, lane, pill, program, room, sheet, verdict};
+use crate::drawing::svg::{Svg, fitted, width_of};
+use crate::masters::marks::USER;
+use layout::{Layout, Node, Place};
+
+const BOOK: &str = "M12 6.500C9.500 4.500 6.500 4 3 4.500v14c3.500-.500 6.500 0 9 2 2.500-2 5.500-2.500 9-2v-14c-3.500-.500-6.500 0-9 2v14";
+/// The most endpoints that a node's rules list.
+const TARGETS_MAX: usize = 2;
+
+/// Returns the sentence that says what the picture shows. Backticks enclose names.
+pub fn sentence(view: &NetworkView, lang: Lang) -> String {
+    let service = view.service.as_ref();
+    let message: Message = match (&view.journey, service) {
+        (Some(journey), _) => of_journey(journey, lang),
+        (None, None) => texts::NO_SERVICE.into(),
+        (None, Some(it)) if it.kind == "ExternalName" => texts::is_alias(&it.id.name, &it.address),
+        (None, Some(it)) if it.address == "None" => texts::is_headless(&it.id.name),
+        (None, Some(it)) if it.ready == 0 => orrery_i18n::app::has_no_endpoint(&it.id.name),
+        (None, Some(it)) => match &view.users {
+            Some(users) => texts::has_users(users.rate, &it.id.name),
+            None => network::forwards(&it.id.name),
+        },
+    };
+    message.brief(lang)
+}
+
+fn of_journey(journey: &Journey, lang: Lang) -> Message {
+    let Journey { dialed, node, target, .. } = journey;
+    match (&journey.outcome, &journey.rewrite) {
+        (RequestOutcome::Failed(reason), _) => texts::failed(lang.pick(reason).as_str()),
+        (_, _) if journey.entry == Entry::Ingress => texts::by_ingress(target),
+        (_, Rewrite::To(address)) => texts::rewritten(node, dialed, address, target),
+        (_, Rewrite::None) => texts::direct(dialed),
+        (RequestOutcome::InFlight, _) => texts::IN_FLIGHT.into(),
+        (_, _) => texts::reused(target),
+    }
+}
+
+/// Draws the close-up. `has_sheet` asks for the Service's addresses, as a figure does.
+pub fn film(view: &NetworkView, has_sheet: bool, screen: Screen<'_>) -> Film {
+    shoot(screen, &|canvas| {
+        let layout = Layout::new(canvas, view, has_sheet);
+        for node in &layout.nodes {
+            room(&mut canvas.back, node.room);
+        }
+        outside(canvas, &layout, view);
+        let matched = journey::play(canvas, &layout, view);
+        for node in &layout.nodes {
+            machine(canvas, &layout, view, node, matched);
+        }
+        if has_sheet && !canvas.is_narrow {
+            addresses(canvas, &layout, view);
+        }
+    })
+}
+
+/// Draws what is outside the nodes: users, the load balancer and CoreDNS.
+fn outside(canvas: &mut Canvas<'_>, layout: &Layout<'_>, view: &NetworkView) {
+    let Canvas { w, lang, .. } = *canvas;
+    let service = view.service.as_ref();
+    let user = layout.user;
+    // CoreDNS is inside the cluster, also where it is drawn above the nodes.
+    let is_dns_above = layout.dns.is_some_and(|it| it.y < layout.edge);
+    let corner = if is_dns_above { w - 160.0 } else { w - 4.0 };
+    let top = if is_dns_above { 2.0 } else { layout.edge };
+    let border = lane(&[(4.0, layout.edge), (corner, layout.edge), (corner, top)]);
+    canvas.back.path("wire faint broken", &border.path());
+    let svg = &mut canvas.front;
+    if layout.left_out != (0, 0) {
+        let note = texts::left_out(layout.left_out.0, layout.left_out.1).plain(lang);
+        svg.right("", w - 6.0, 7.0, &note);
+    }
+    if let Some(dns) = layout.dns {
+        program(svg, Icon::Path(BOOK), dns, 16.0, false);
+        svg.centered("bold soft", dns.x + 2.0, dns.y + 27.0, "CoreDNS");
+    }
+    if layout.is_direct && view.journey.as_ref().is_some_and(|it| it.entry == Entry::Pod) {
+        return svg.left("", 8.0, layout.edge - 9.0, texts::NODE_NETWORK[lang]);
+    }
+    program(svg, Icon::Path(USER), user, 14.0, false);
+    let has_door = service.is_some_and(|it| !it.node_ports.is_empty());
+    let is_called =
+        view.users.is_some() || view.journey.as_ref().is_some_and(|it| it.entry != Entry::Pod);
+    if !has_door && !is_called {
+        canvas.back.path("wire faint", &lane(&[(user.x, user.y), (user.x + 50.0, user.y)]).path());
+        verdict(svg, false, at(user.x + 54.0, user.y));
+        return svg.left("soft", user.x + 68.0, user.y, texts::NO_DOOR[lang]);
+    }
+    // Without a cloud, a node itself answers for the external IP, and not at the node port.
+    let outside = view.journey.as_ref().filter(|it| it.entry == Entry::Outside);
+    let is_dialed = |port: &&u16| outside.is_none_or(|it| it.dialed.ends_with(&format!(":{port}")));
+    if let Some(port) = service.and_then(|it| it.node_ports.first()).filter(is_dialed) {
+        for node in &layout.nodes {
+            canvas.back.path("wire faint", &layout.to_door(user, node).path());
+            pill(svg, "cable", at(node.door, layout.edge), &format!(":{port}"));
+        }
+    }
+    if view.journey.as_ref().is_some_and(|it| it.entry == Entry::Balancer) {
+        program(svg, Icon::Program("balancer"), layout.balancer, 14.0, false);
+        svg.left("bold soft", layout.balancer.x + 16.0, user.y - 12.0, texts::BALANCER[lang]);
+    }
+}
+
+fn addresses(canvas: &mut Canvas<'_>, layout: &Layout<'_>, view: &NetworkView) {
+    let Some(service) = &view.service else { return };
+    let lang = canvas.lang;
+    let node_port = service.node_ports.first().map(u16::to_string);
+    let facts = [
+        (texts::CLUSTER_IP, Some(service.address.to_string())),
+        (texts::NODE_PORT, node_port),
+        (texts::EXTERNAL_IP, service.external.first().map(ToString::to_string)),
+    ];
+    let facts: Vec<_> =
+        facts.into_iter().filter_map(|(name, value)| Some((name, value?))).collect();
+    let bounds = Rect::new(4.0, layout.edge + 12.0, 112.0, 24.0 + facts.len() as f64 * 30.0);
+    let svg = &mut canvas.front;
+    sheet(svg, "cable tinted", bounds);
+    let title = format!("{} {}", network::SERVICE[lang], service.id.name);
+    svg.left("bold ink", 11.0, bounds.y + 13.0, &fitted(&title, 98.0));
+    for (index, (name, value)) in facts.iter().enumerate() {
+        let y = bounds.y + 30.0 + index as f64 * 30.0;
+        svg.left("", 11.0, y, name[lang]);
+        svg.left("bold now", 11.0, y + 14.0, &fitted(value, 100.0));
+    }
+}
+
+fn machine(
+    canvas: &mut Canvas<'_>,
+    layout: &Layout<'_>,
+    view: &NetworkView,
+    node: &Node<'_>,
+    matched: Cue,
+) {
+    let lang = canvas.lang;
+    let column = node.column;
+    let note = if column.is_ready { column.address.as_str() } else { "NotReady" };
+    chassis(
+        &mut canvas.front,
+        if column.is_ready { "" } else { "bad" },
+        node.room,
+        &column.name,
+        note,
+    );
+    let is_on_way = |it: &Journey| match layout.is_direct {
+        true => node.pods.iter().any(|own| [&it.client, &it.target].contains(&&own.pod.pod.name)),
+        false => it.node == column.name,
+    };
+    let is_met = view.journey.as_ref().is_some_and(is_on_way);
+    let matched = if is_met { matched } else { Cue::Future };
+    let svg = &mut canvas.front;
+    svg.rect("tag", node.rules, 8.0);
+    svg.from(matched, &mut |svg| svg.rect("tag now strong", node.rules, 8.0));
+    let (title, lines) = match layout.is_direct {
+        true => (texts::ROUTES[lang], routes(layout, view, node, lang)),
+        false => (texts::RULES[lang], rules(view, node, lang)),
+    };
+    let Rect { x, y, w, .. } = node.rules;
+    svg.glyph("icon part", "kube-proxy", at(x + 13.0, y + 12.0), 13.0);
+    svg.left("bold soft", x + 24.0, y + 12.0, &fitted(title, w - 26.0));
+    for (index, (line, is_taken)) in lines.iter().enumerate() {
+        let y = y + 28.0 + index as f64 * 15.0;
+        let line = fitted(line, w - 12.0);
+        let cue = if *is_taken { matched } else { Cue::Future };
+        let band = Rect::new(x + 4.0, y - 7.5, width_of(&line) + 8.0, 15.0);
+        svg.grow(cue, at(band.x, y), "0,1", &mut |svg| svg.rect("glow", band, 4.0));
+        svg.left("soft", x + 8.0, y, &line);
+    }
+    let label = network::rules_of_node(&column.name).plain(lang);
+    canvas.spots.push(Spot {
+        bounds: node.rules,
+        label,
+        target: Target::Rules(column.name.clone()),
+    });
+    if let Some((name, center)) = node.former {
+        canvas.front.shape("record faint dashed", crate::drawing::shapes::HEXAGON, center, 34.0);
+        canvas.front.centered("bold soft", center.x, center.y + 26.0, &fitted(name, 70.0));
+    }
+    for place in &node.pods {
+        pod(canvas, place);
+    }
+}
+
+/// Returns the lines of a node's rules, each with whether the request took it.
+fn rules(view: &NetworkView, node: &Node<'_>, lang: Lang) -> Vec<(String, bool)> {
+    let column = node.column;
+    let state = match column.rules {
+        _ if column.lacks_proxy => Some(network::NO_PROXY[lang].to_owned()),
+        RulesSync::UpToDate => None,
+        sync => Some(network::rules_sync(sync).plain(lang)),
+    };
+    let (Some(service), Some(targets)) = (&view.service, &column.targets) else {
+        return vec![(state.unwrap_or_else(|| texts::NO_RULE[lang].to_owned()), false)];
+    };
+    let chosen = view.journey.as_ref().and_then(|it| match &it.rewrite {
+        Rewrite::To(address) => address.rsplit_once(':').map(|it| it.0),
+        _ => None,
+    });
+    let mut entry = format!("{}:{}", service.address, service.port);
+    if let Some(port) = service.node_ports.first() {
+        entry += &format!(" | :{port}");
+    }
+    let room = if state.is_some() { 1 } else { TARGETS_MAX };
+    let mut shown: Vec<&str> = targets.iter().map(|it| it.as_str()).collect();
+    if let Some(at) = shown.iter().position(|it| Some(*it) == chosen).filter(|at| *at >= room) {
+        shown.swap(0, at);
+    }
+    shown.truncate(room);
+    let line = |address: &&str| (format!("→ {address}"), Some(*address) == chosen);
+    let mut lines: Vec<(String, bool)> =
+        [(entry, true)].into_iter().chain(shown.iter().map(line)).collect();
+    match (targets.len() - shown.len(), lines.last_mut()) {
+        _ if targets.is_empty() => {
+            lines.push((format!("→ {}", network::NO_DESTINATION[lang]), true))
+        }
+        (more @ 1.., Some(last)) => last.0 += &format!("  +{more}"),
+        _ => {}
+    }
+    lines.extend(state.map(|it| (it, false)));
+    lines
+}
+
+/// Returns where a node sends the addresses of its own pods, and those of the other nodes.
+fn routes(
+    layout: &Layout<'_>,
+    view: &NetworkView,
+    own: &Node<'_>,
+    lang: Lang,
+) -> Vec<(String, bool)> {
+    let target = view.journey.as_ref().and_then(|it| layout.pod(&it.target));
+    let known = layout.nodes.iter().filter(|it| !it.column.pod_range.is_empty());
+    let line = |node: &Node<'_>| {
+        let goal = if node.column == own.column { texts::HERE[lang] } else { &node.column.name };
+        let is_taken = target.is_some_and(|it| it.0.room == node.room);
+        (format!("{} → {goal}", node.column.pod_range), is_taken)
+    };
+    known.take(3).map(line).collect()
+}
+
+fn pod(canvas: &mut Canvas<'_>, place: &Place<'_>) {
+    let lang = canvas.lang;
+    let Place { pod: shown, center, width, .. } = *place;
+    let pod = &shown.pod;
+    let svg: &mut Svg = &mut canvas.front;
+    let mark = PodMark { name: pod.short_name().into(), slot: pod.owner.slot, look: pod.look };
+    cube(svg, &mark, center, 34.0);
+    let name = if place.is_client { pod.name.as_str() } else { pod.short_name() };
+    svg.centered("bold ink", center.x, center.y + 26.0, &fitted(name, width));
+    let (tone, note) = match (&shown.blocked_client, pod.look) {
+        (Some(client), _) => ("bad", network::client_blocked(client).plain(lang)),
+        (None, PodDisplayState::Ready | PodDisplayState::Succeeded) => ("", pod.ip.to_string()),
+        (None, PodDisplayState::NotReady) => ("gold", "NotReady".to_owned()),
+        (None, _) => ("gold", pod.status.to_string()),
+    };
+    svg.centered(tone, center.x, center.y + 39.0, &fitted(&note, width + 4.0));
+    let mut label = format!("{} {}", pod.name, pod.ip);
+    if shown.received > 0 && !canvas.is_step {
+        pill(svg, "now", at(center.x + 26.0, center.y + 4.0), &shown.received.to_string());
+        label += &format!(", {}", network::requests_received(shown.received).plain(lang));
+    }
+    let bounds = Rect::new(center.x - 20.0, center.y - 20.0, 40.0, 40.0);
+    canvas.spots.push(Spot { bounds, label, target: Target::Subject(pod.subject()) });
+}

@@ -1,0 +1,39 @@
+//! The control of a figure. Each value has steps of its own, so choosing one goes to a step.
+
+use leptos::prelude::*;
+use smol_str::SmolStr;
+
+use super::{PlayerContext, act, part};
+use crate::derived::memo;
+use crate::widgets::segmented::{Choice, Segmented};
+use orrery_view::player::PlayerAction;
+
+pub fn control(cx: PlayerContext) -> impl IntoView {
+    let choices = part(cx, |view| view.choices.clone());
+    let names = memo(move || {
+        let choices = choices.get()?;
+        Some((choices.name, choices.values.into_iter().map(|it| it.0).collect::<Vec<SmolStr>>()))
+    });
+    let chosen = Signal::derive(move || choices.get().map_or(0, |it| it.chosen));
+    let is_ahead = move || choices.get().is_some_and(|it| !it.is_applied);
+    let choose = move |index: usize| {
+        let step = choices.get_untracked().and_then(|it| Some(it.values.get(index)?.1));
+        step.into_iter().for_each(|step| act(cx, PlayerAction::GoTo(step)));
+    };
+    move || {
+        let (name, values) = names.get()?;
+        let choice = |(value, text): (usize, SmolStr)| Choice {
+            value,
+            label: Signal::stored(text.to_string()),
+            hint: Signal::default(),
+        };
+        let choices: Vec<Choice> = values.into_iter().enumerate().map(choice).collect();
+        let label = Signal::stored(name.to_string());
+        Some(view! {
+            <div class="player__choice-control" class:player__choice-control--ahead=is_ahead>
+                <span aria-hidden="true">{name.to_string()}</span>
+                <Segmented name="figure-choice" label=label choices=choices chosen=chosen on_choose=choose/>
+            </div>
+        })
+    }
+}
