@@ -46,7 +46,7 @@ for (const { source, url } of copies) {
 }
 errors.push(...addressErrors([...pages, ...copies]), ...moveErrors(pages));
 
-const scripts = ["search", "search-box"].map((name) => `web/manual/${name}.js`);
+const scripts = ["search", "search-box", "host"].map((name) => `web/manual/${name}.js`);
 const options = { absWorkingDir: root, outdir: resolve(dir), bundle: true, minify: true };
 await build({ ...options, entryPoints: scripts, format: "esm", external: ["./search.js"] });
 await build({ ...options, entryPoints: { reader: "web/reader/index.js" }, format: "esm" });

@@ -61,6 +61,19 @@ function liveExample(block, lang) {
 allow="clipboard-write"></iframe>`;
 }
 
+/**
+ * Replaces the poster of each figure, which is all that a Markdown file can show, by the figure.
+ * @param {string} html
+ * @param {string} lang
+ */
+function withLiveFigures(html, lang) {
+  const poster = /<p><img src="[^"]*figures\/([\w-]+)(?:\.ko)?\.svg" alt="([^"]*)"[^>]*><\/p>/g;
+  return html.replace(
+    poster,
+    `<iframe class="live" src="../embed/?figure=$1&amp;lang=${lang}" title="$2" loading="lazy"></iframe>`,
+  );
+}
+
 /** @param {string} url */
 function redirectScript(url) {
   const moved = movedFrom(url);
@@ -80,7 +93,7 @@ function article({ tokens, lang, sections, url }) {
     const outline = `<details class="outline">${summary}<ul>${items.join("")}</ul></details>`;
     parts.splice(parts.findIndex((it) => it.type === "heading_close") + 1, 0, htmlToken(outline));
   }
-  return render(parts);
+  return withLiveFigures(render(parts), lang);
 }
 
 /**
@@ -116,7 +129,8 @@ export function manualPage(page, { pages, groups, isRunnable }) {
     lang,
     title: page.sections[0].title,
     head: `${redirectScript(page.url)}
-<script type="module" src="search-box.js"></script>${tutorial}`,
+<script type="module" src="search-box.js"></script>
+<script type="module" src="host.js"></script>${tutorial}`,
     tools: `<form class="search" role="search">
 <input type="search" aria-label="${texts.search}" placeholder="${texts.search}" autocomplete="off">
 <div class="search__results" tabindex="-1" hidden><p role="status"></p><div></div></div>
