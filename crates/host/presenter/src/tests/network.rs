@@ -203,8 +203,8 @@ fn a_narrated_step_draws_its_request_and_the_node_ports() {
     page.seek(SeekTo::Step(3));
     let way = journey(&page);
     assert_eq!(sheet(&page).node_ports, [30080]);
-    assert_eq!((way.entry, way.node.as_str()), (Entry::Outside, "node-2"));
-    assert_eq!(way.dialed, "192.168.1.102:30080");
+    assert_eq!((way.entry, way.node.as_str()), (Entry::Outside, "node-1"));
+    assert_eq!(way.dialed, "192.168.1.101:30080");
     page.seek(SeekTo::Step(6));
     assert_eq!(journey(&page).entry, Entry::Balancer);
 }
