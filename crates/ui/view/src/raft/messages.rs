@@ -49,9 +49,14 @@ pub fn resting_places(
         let width = width(message);
         let boxed = |at: Point| Rect::new(at.x - width / 2.0, at.y - height / 2.0, width, height);
         let others = [0.7, 0.3, 0.9, 0.1].map(|share| layout.message(route, share));
+        // Between two close members, a name has room only beside the way.
+        let clear = (h + height) / 2.0 + 1.0;
+        let beside = [height, -height, clear + below, -clear - ABOVE]
+            .map(|dy| Point::new(usual.x, (usual.y + dy).max(height)));
         let free = [usual]
             .into_iter()
             .chain(others)
+            .chain(beside)
             .find(|at| boxed(*at).x >= 0.0 && !taken.iter().any(|it| it.overlaps(&boxed(*at))));
         taken.extend(free.map(boxed));
         Resting { id: message.id, place: free.unwrap_or(usual), is_named: free.is_some() }
