@@ -47,7 +47,8 @@ test("a choice answers without the engine, the figure comes to rest, and a comma
     await page.keyboard.press("Enter");
     await see(page, ".caption", /web|node-2/);
     await page.locator("#back-to-figure").click();
-    await see(page, ".player__body", "A node is two bins");
+    await page.getByRole("radio", { name: "1", exact: true, checked: true }).waitFor();
+    await see(page, ".film", "disk=hdd");
   }));
 
 test("the gallery plays its figures in place, and its snippets have the site's address", () =>
