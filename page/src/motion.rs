@@ -9,6 +9,7 @@ use crate::derived::memo;
 use crate::dom;
 use orrery_view::beat::BeatKind;
 use orrery_view::geometry::Point;
+use orrery_view::map::route::Lane;
 use orrery_view::map::trails::{Drawing, Label, Trail};
 
 /// The distance between the dots of a watch event's trail.
@@ -87,6 +88,36 @@ fn trail(trail: Memo<Option<Trail>>) -> AnyView {
             {move || mark(trail.get()?.stop, "motion__stop", CROSS)}
             {traveller}
         </div>
+    }
+    .into_any()
+}
+
+/// A message that travels in real time, and so leaves no trail.
+pub struct Flight {
+    pub kind: BeatKind,
+    pub way: Lane,
+    /// The time that it takes, and how much of that has passed.
+    pub millis: f64,
+    pub elapsed: f64,
+    pub is_lost: bool,
+    pub name: String,
+}
+
+/// Renders a traveller that can be pressed.
+pub fn flight(flight: Flight, on_click: Box<dyn Fn()>) -> AnyView {
+    let Flight { kind, way, millis, elapsed, is_lost, name } = flight;
+    let tone = if is_lost { BeatKind::Refused } else { kind };
+    view! {
+        <button
+            type="button"
+            class=format!("motion__traveller motion__flight motion__label--{}", tone.slug())
+            style=format!("--time:{millis:.0}ms;--delay:-{elapsed:.0}ms;--way:path('{}')", way.path())
+            tabindex="-1"
+            aria-label=name
+            on:click=move |_| on_click()
+        >
+            {figure(shape(kind))}
+        </button>
     }
     .into_any()
 }

@@ -119,7 +119,7 @@ test("a crash of the leader plays an election step by step, and the repair plays
     await assertAccessible(page);
     await page.getByLabel("실시간으로 재생").check();
     await press(page, /^복구/);
-    await page.locator(".ring__message--flies").first().waitFor({ state: "attached" });
+    await page.locator(".motion__flight").first().waitFor({ state: "attached" });
     await page.locator(".member--down").waitFor({ state: "detached" });
   }));
 

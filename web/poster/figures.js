@@ -152,7 +152,7 @@ Object.assign(globalThis, {
         "마스터 한 대의 장애",
       ],
       about: [
-        "Every API server answers, but one etcd member leads, and only a Lease's holder acts. Press Next, or switch any master off.",
+        "Every API server answers, but one etcd member leads, and only a Lease’s holder acts. Press Next, or switch any master off.",
         "API 서버는 모두 응답하지만 etcd 리더는 하나이고, Lease를 가진 쪽만 일합니다. 다음을 누르거나 아무 마스터나 꺼 보세요.",
       ],
       steps: 7,
@@ -188,10 +188,10 @@ Object.assign(globalThis, {
         "하트비트 한 번",
       ],
       about: [
-        "m3 has the crown: it is the leader. The outline around each follower is its election timer. A follower whose timer runs out tries to become the leader.",
-        "왕관이 있는 m3이 리더입니다. 팔로워를 둘러싼 테두리는 선출 타이머입니다. 타이머가 만료된 팔로워는 스스로 리더가 되려고 합니다.",
+        "m3 has the crown: it is the leader. The ring around each follower is its election timer. A follower whose timer runs out tries to become the leader.",
+        "왕관이 있는 m3이 리더입니다. 팔로워를 둘러싼 고리는 선출 타이머입니다. 타이머가 만료된 팔로워는 스스로 리더가 되려고 합니다.",
       ],
-      steps: 5,
+      steps: 6,
       isRecorded: true,
     },
     "first-election": {
@@ -200,8 +200,8 @@ Object.assign(globalThis, {
         "첫 리더 선출",
       ],
       about: [
-        "Each log has only the three members (`conf`). Each member waits a random one to two seconds. m3 timed out first, and asks in a PreVote whether it could win.",
-        "로그에는 멤버 구성(`conf`) 3개뿐입니다. 각자 1~2초 사이에서 무작위로 정한 시간만큼 리더를 기다립니다. m3의 타이머가 가장 먼저 만료되어, 사전 투표(PreVote)로 당선 가능성을 확인합니다.",
+        "Each member waits for a leader, for a random one to two seconds. m3’s timer ran out first, so it asks in a PreVote whether it could win.",
+        "멤버는 각자 1~2초 사이에서 무작위로 정한 시간만큼 리더를 기다립니다. m3의 타이머가 가장 먼저 만료되어, 사전 투표(PreVote)로 당선 가능성을 확인합니다.",
       ],
       steps: 5,
       isRecorded: true,

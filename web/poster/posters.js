@@ -1985,7 +1985,7 @@ Object.assign(globalThis, {
         "Raft를 거치는 쓰기",
       ],
       about: [
-        "A Deployment exists once a majority of etcd's members has it on disk.",
+        "A Deployment exists once a majority of etcd’s members has it on disk.",
         "etcd 멤버의 과반이 디스크에 기록해야 디플로이먼트가 비로소 존재합니다.",
       ],
       steps: 6,
@@ -2035,7 +2035,7 @@ Object.assign(globalThis, {
         "The leader keeps its role by sending a small message ten times a second.",
         "리더는 1초에 열 번 작은 메시지를 보내 리더 자리를 지킵니다.",
       ],
-      steps: 5,
+      steps: 6,
       view: "raft",
       map: "3.3.0",
       isRecorded: true,

@@ -186,7 +186,13 @@ fn Timer(
     let dash = move || format!("{} 100", 100 - percent.get().unwrap_or(0));
     let is_full = distinct(move || percent.get().is_none_or(|percent| percent == 0));
     let late = move || percent.get().is_some_and(|percent| percent >= 70);
+    // In real time, nobody could read it.
+    let share = distinct(move || {
+        let percent = percent.get().filter(|_| !cx.raft.is_real_time.get())?;
+        Some(format!("{}%", 100 - percent))
+    });
     view! {
+        <span class="member__share" aria-hidden="true">{move || share.get()}</span>
         <svg class="member__timer" class:member__timer--late=late class:member__timer--full=is_full aria-hidden="true">
             <rect class="member__track" width="100%" height="100%" rx="50%"/>
             <rect

@@ -11,13 +11,15 @@ use crate::context::context;
 use crate::derived::{distinct, memo};
 use crate::dom;
 use crate::icons::Icon;
+use crate::motion::{self, Flight};
 use orrery_i18n::{Lang, raft};
 use orrery_view::flight::{FlightKind, SEEN};
 use orrery_view::format::columns;
 use orrery_view::geometry::Point;
+use orrery_view::map::route::Lane;
 use orrery_view::map::trails::Drawing;
 use orrery_view::raft::{
-    CLIENT, Pose, RaftMessage, Resting, RingLayout, message_trails, resting_places,
+    CLIENT, Pose, RaftMessage, Resting, RingLayout, beat_kind, message_trails, resting_places,
 };
 use orrery_view::subject::{MessageId, Subject};
 
@@ -47,7 +49,7 @@ pub fn Messages(layout: Memo<RingLayout>) -> impl IntoView {
         }
     });
     view! {
-        {crate::motion::layer(drawing.into(), NodeRef::new())}
+        {motion::layer(drawing.into(), NodeRef::new())}
         <For
             each=move || all.get()
             key=|it| (it.id, it.from, it.to, it.label.clone(), matches!(it.pose, Pose::Flies(_)))
@@ -59,8 +61,9 @@ pub fn Messages(layout: Memo<RingLayout>) -> impl IntoView {
     }
 }
 
-/// Renders a message in real time, from `progress` on. It is short-lived, so it is not reactive and
-/// is not a tab stop. A lost message stops halfway.
+/// Renders a message in real time, from `progress` on: as its shape alone, since names would cover
+/// each other. It is short-lived, so it is not reactive and is not a tab stop. A lost message stops
+/// halfway.
 fn flying(
     cx: RaftContext,
     layout: Memo<RingLayout>,
@@ -68,28 +71,18 @@ fn flying(
     progress: f64,
 ) -> AnyView {
     let id = message.id;
-    let at = |part| layout.with_untracked(|it| it.message((message.from, message.to), part));
     let end = if message.lost { 0.5 } else { 1.0 };
-    let total_ms = SEEN.as_secs_f64() * 1000.0;
-    let style = format!(
-        "{}animation-duration:{:.0}ms;animation-delay:-{:.0}ms",
-        path_style(at(0.0), at(end)),
-        total_ms * end,
-        total_ms * progress
-    );
-    view! {
-        <button
-            type="button"
-            class="ring__message ring__message--flies"
-            data-look=look(message)
-            style=style
-            tabindex="-1"
-            on:click=move |_| cx.select(Subject::Message(id))
-        >
-            {label(cx, layout, message)}
-        </button>
-    }
-    .into_any()
+    let at = |share| layout.with_untracked(|it| it.message((message.from, message.to), share));
+    let total = SEEN.as_secs_f64() * 1000.0;
+    let flight = Flight {
+        kind: beat_kind(message),
+        way: Lane(vec![at(0.0), at(end)]),
+        millis: total * end,
+        elapsed: total * progress,
+        is_lost: message.lost,
+        name: name(message, cx.lang.get_untracked()),
+    };
+    motion::flight(flight, Box::new(move || cx.select(Subject::Message(id))))
 }
 
 /// Renders the name of a message that rests, or that the last step has lost.
@@ -106,7 +99,7 @@ fn stepped(
         return ().into_any();
     }
     let resting = memo(move || places.with(|all| all.iter().find(|it| it.id == id).copied()));
-    let style = move || resting.get().map(|it| path_style(it.place, it.place));
+    let style = move || resting.get().map(|it| place_style(it.place));
     let class = move || {
         let block = if has_arrived { "ring__arrival" } else { "ring__message" };
         dom::classes(block, &[("bare", resting.get().is_some_and(|it| !it.is_named))])
@@ -165,9 +158,6 @@ fn look(message: &RaftMessage) -> &'static str {
     }
 }
 
-fn path_style(from: Point, to: Point) -> String {
-    format!(
-        "--x-from:{:.0}px;--y-from:{:.0}px;--x:{:.0}px;--y:{:.0}px;",
-        from.x, from.y, to.x, to.y
-    )
+fn place_style(Point { x, y }: Point) -> String {
+    format!("--x:{x:.0}px;--y:{y:.0}px")
 }

@@ -22,6 +22,7 @@ use super::keys::press;
 use crate::context::{context, feature_context};
 use orrery_ui_model::intent::Intent;
 use orrery_ui_model::keys::Area;
+use orrery_view::focus::Part;
 
 pub use panel::RaftPanel;
 
@@ -68,12 +69,16 @@ pub fn RaftSandbox() -> impl IntoView {
     };
     let has_lesson = memo(move || cx.mode.has_lesson());
     let has_toolbar = move || cx.mode.is_embed() || has_lesson.get() || cx.layout.is_phone.get();
+    // `show only etcd` asks for the members without their logs.
+    let has_logs =
+        memo(move || cx.store.focus.with(|it| it.shows(Part::Log) || !it.asks_for(Part::Etcd)));
     let has_learner =
         distinct(move || cx.store.raft.with(|it| it.members.iter().any(|it| it.is_learner)));
     view! {
         <section
             class="raft"
             class:raft--lesson=has_lesson
+            class:raft--bare=move || !has_logs.get()
             class:raft--stepped=move || {
                 !cx.raft.is_real_time.get() && !cx.mode.is_interactive() || !cx.store.playing.get()
             }
@@ -85,10 +90,12 @@ pub fn RaftSandbox() -> impl IntoView {
         >
             <div class="raft__main">
                 <ring::Ring/>
-                <div class="raft__side">
-                    <logs::Logs/>
-                    <writes::Writes/>
-                </div>
+                <Show when=move || has_logs.get()>
+                    <div class="raft__side">
+                        <logs::Logs/>
+                        <writes::Writes/>
+                    </div>
+                </Show>
                 <Show when=has_toolbar>
                     <panel::Toolbar/>
                 </Show>

@@ -4,7 +4,7 @@ crate::texts! {
     MAJORITY = "majority", "과반";
     MINORITY = "minority", "소수";
     NO_MAJORITY = "no majority", "과반 없음";
-    ELECTION_TIMER = "election timer", "선출 타이머";
+    ELECTION_TIMER = "time left until an election", "선출까지 남은 시간";
     TERM = "color: term", "색: 임기";
     ROUTINE = "routine, such as a Lease’s renewal", "Lease 갱신 같은 일상 항목";
     IN_MEMORY = "in memory", "메모리에만 있음";

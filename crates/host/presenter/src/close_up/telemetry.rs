@@ -27,6 +27,18 @@ fn signal(request: &RequestInfo, backend: Option<&Key>) -> Option<Signal> {
     }
 }
 
+/// Returns the heading of a table with its first row, or the end of a log.
+fn excerpt(output: &str, signal: Signal) -> Vec<SmolStr> {
+    const LINES_MAX: usize = 2;
+    const LETTERS_MAX: usize = 120;
+    let skipped = match signal {
+        Signal::Logs => output.lines().count().saturating_sub(LINES_MAX),
+        Signal::Metrics => 0,
+    };
+    let lines = output.lines().skip(skipped).take(LINES_MAX);
+    lines.map(|line| line.chars().take(LETTERS_MAX).collect()).collect()
+}
+
 pub(super) fn inside(source: Source<'_>, ids: &[RecordId]) -> Contents {
     let session = source.cx.session;
     let cluster = source.cluster();
@@ -47,8 +59,7 @@ pub(super) fn inside(source: Source<'_>, ids: &[RecordId]) -> Contents {
     let named = pods().find(|it| Some(&it.key()) == wanted);
     let pod = named.or_else(|| pods().find(|it| !is_system_namespace(it.namespace())))?;
     let output = cluster.terminal().latest().last_output();
-    let words: Vec<&str> = output.lines().last().unwrap_or_default().split_whitespace().collect();
-    let line = if is_latest { words.join(" ").into() } else { SmolStr::default() };
+    let output = if is_latest { &output[..] } else { "" };
     let is_served = |it: &Object| {
         let conditions = it.part("status").at("conditions").items();
         conditions.iter().any(|it| it.at("status").text() == "True")
@@ -57,7 +68,11 @@ pub(super) fn inside(source: Source<'_>, ids: &[RecordId]) -> Contents {
         pod: source.mark(pod),
         node: pod.get::<Pod>()?.spec.node_name.clone(),
         has_metrics: api.is_some_and(is_served),
-        reading: found.map(|(_, signal, request)| Reading { signal, code: request.code, line }),
+        reading: found.map(|(_, signal, request)| Reading {
+            signal,
+            code: request.code,
+            output: excerpt(output, signal),
+        }),
     };
     Some((found.map(|(id, ..)| id).unwrap_or_default(), Inside::Telemetry(view)))
 }

@@ -4,7 +4,7 @@ use orrery_ui_model::close_up::sentence;
 use orrery_view::close_up::Progress::{self, Failed, NotReached, Passed};
 use orrery_view::close_up::{
     CONTROLLERS, Component, ControlLoop, Effect, Heartbeats, Inside, KeyValue, Obstacle, PhaseKind,
-    Placement, Request, Rollout, Signal, TransferKind,
+    Placement, Request, Rollout, Signal, Transfer, TransferKind,
 };
 use orrery_view::subject::Part;
 
@@ -366,6 +366,47 @@ fn logs_and_metrics_are_told_apart_by_their_requests() {
         let Inside::Telemetry(shown) = inside(&page) else { panic!() };
         let reading = shown.reading.unwrap();
         assert_eq!((reading.signal, reading.code, shown.has_metrics), (signal, 200, true));
-        assert!(reading.line.split(' ').all(|word| printed.contains(word)), "{printed}");
+        assert_eq!(reading.output.join("\n").trim(), printed);
     }
+}
+
+#[test]
+fn a_write_of_etcdctl_passes_no_api_server() {
+    let mut page = inside_of(Component::Etcd);
+    let is_direct = |page: &Page| {
+        let Inside::Etcd(database) = inside(page) else { panic!() };
+        let is_write = |it: &&Transfer| matches!(it.kind, TransferKind::Write(_));
+        database.transfers.iter().rfind(is_write).unwrap().is_direct
+    };
+    page.run_for("kubectl create configmap a", 2);
+    assert!(!is_direct(&page));
+    page.run_for("etcdctl del /registry/configmaps/default/a", 2);
+    assert!(is_direct(&page));
+}
+
+#[test]
+fn a_pod_whose_claim_is_missing_tries_no_node() {
+    let mut page = inside_of(Component::Scheduler);
+    let volume = r#"{"spec":{"volumes":[{"name":"a","persistentVolumeClaim":{"claimName":"a"}}]}}"#;
+    page.run_for(&format!("kubectl run a --image=nginx --overrides='{volume}'"), 3);
+    let message =
+        output(&mut page, "kubectl get pod a -o jsonpath={.status.conditions[0].message}");
+    let shown = placement(&page);
+    assert_eq!((shown.nodes.len(), shown.refusal.as_str()), (0, message.as_str()));
+    assert!(says(&page).contains("before it tried any node"), "{}", says(&page));
+}
+
+#[test]
+fn a_preferred_label_is_given_as_the_reason() {
+    let mut page = inside_of(Component::Scheduler);
+    page.run_for("kubectl label node node-2 disk=ssd", 2);
+    let term =
+        r#"{"weight":100,"preference":{"matchExpressions":[{"key":"disk","operator":"Exists"}]}}"#;
+    let affinity = format!(
+        r#"{{"nodeAffinity":{{"preferredDuringSchedulingIgnoredDuringExecution":[{term}]}}}}"#
+    );
+    let overrides = format!(r#"{{"spec":{{"affinity":{affinity}}}}}"#);
+    page.run_for(&format!("kubectl run a --image=nginx --overrides='{overrides}'"), 3);
+    assert!(says(&page).starts_with("`node-2` gets `a`"), "{}", says(&page));
+    assert!(says(&page).ends_with("the pod prefers its labels."), "{}", says(&page));
 }

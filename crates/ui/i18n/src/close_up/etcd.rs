@@ -17,6 +17,7 @@ crate::texts! {
     hidden(count: u32, size: &str) = "{count} more keys · {size} in all", "그 외 키 {count}개 · 전체 {size}";
     size(used: &str, quota: &str) = "{used} of {quota}", "{quota} 중 {used}";
     replicas(wanted: u32, ready: u32) = "{wanted} wanted, {ready} ready", "목표 {wanted}, 준비 {ready}";
+    wanted(count: u32) = "{count} wanted", "목표 {count}";
     NO_NODE = "no node yet", "노드 미정";
     on_node(node: &str) = "on {node}", "{node}에 배정";
     ready_on(node: &str) = "ready on {node}", "{node}에서 준비됨";
@@ -25,7 +26,7 @@ crate::texts! {
     COMPACTED = "compacted", "압축됨";
     heard(revision: u64) = "heard of {revision}", "{revision} 수신";
     WATCHES_MANY = "watch most kinds", "대부분의 종류 watch";
-    WATCHES_PODS = "pods, nodes, more", "파드, 노드 등";
-    WATCHES_OWN = "each, its own pods", "각자 자기 파드만";
+    WATCHES_PODS = "watches pods, more", "파드 등 watch";
+    WATCHES_OWN = "watches its own pods", "자기 파드만 watch";
     WATCHES_SERVICES = "watches Services", "서비스 watch";
 }

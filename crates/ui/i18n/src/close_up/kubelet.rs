@@ -25,6 +25,8 @@ crate::texts! {
     probe(container: &str) = "Probe {container}", "{container} 프로브";
     REPORT = "Report the status", "상태 보고";
     READY = "Running, ready", "Running, 준비됨";
+    IMAGE = "image", "이미지";
+    PROBE = "probe", "프로브";
     REGISTRY = "registry", "레지스트리";
     RUNTIME = "runtime", "런타임";
     more_containers(count: usize) = "{count} more container{s}", "컨테이너 {count}개 생략";

@@ -21,6 +21,11 @@ crate::texts! {
     inside_kubelet(node: &str) = "Inside the kubelet of {node}", "{node}의 kubelet 내부";
     TELEMETRY = "Logs and metrics", "로그와 메트릭";
     RELATED = "The controller of", "컨트롤러 종류";
+    A_WRITE = "a write", "쓰기";
+    A_WATCH_EVENT = "a watch event", "watch 이벤트";
+    A_HEARTBEAT = "a heartbeat", "하트비트";
+    A_REQUEST = "a request", "요청";
+    A_REPLY = "its reply", "응답";
     REPLAY = "Play again", "다시 재생";
     NOT_RUNNING = "It is not running.", "실행 중이 아닙니다.";
     NO_LEADER = "No replica holds the lease, so nothing acts.",

@@ -15,13 +15,16 @@ crate::texts! {
     WANTED = "wanted", "목표";
     READY = "ready", "준비됨";
     STARTING = "starting", "시작 중";
+    READY_POD = "a pod, ready", "준비된 파드";
+    STARTING_POD = "a pod, starting", "시작 중인 파드";
     FAILING = "failing", "실패";
     ENDED = "ended", "종료";
     most(count: u32) = "at most {count} pod{s}", "파드 최대 {count}개";
     least(count: u32) = "at least {count} ready", "준비 최소 {count}개";
     most_short(count: u32) = "≤ {count} pod{s}", "최대 {count}개";
     least_short(count: u32) = "≥ {count} ready", "준비 {count}개 이상";
-    TIME = "changes", "변화 순서";
+    TIME = "pods over time", "파드의 변화";
+    NOW = "now", "현재";
     SERVICE = "Service", "서비스";
     USERS = "users", "사용자";
     more_pods(count: usize) = "{count} more pod{s} not drawn", "파드 {count}개 생략";

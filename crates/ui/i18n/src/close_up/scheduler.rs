@@ -51,8 +51,8 @@ crate::texts! {
     NO_LABEL = "no label", "레이블 없음";
     NO_REQUESTS = "requests nothing", "요청량 없음";
     RESERVED = "reserved", "예약됨";
-    SCORE_FREE = "score: stays free", "점수: 남는 여유";
-    SCORE_BALANCE = "score: balance", "점수: 균형";
+    SCORE_FREE = "score: room left", "점수: 남는 여유";
+    SCORE_BALANCE = "score: even bins", "점수: 고른 예약";
     SCORE_SPREAD = "score: spread", "점수: 분산";
     score(points: i64) = "score {points}", "{points}점";
     queued(count: usize) = "{count} in its queue", "큐에 {count}개";

@@ -12,7 +12,6 @@ crate::texts! {
     READ_METRICS = "The API server passed the request to metrics-server, which answered from its latest scrapes of the kubelets.",
         "API 서버가 요청을 metrics-server에 전달했고, metrics-server는 kubelet에서 최근에 수집한 값으로 응답했습니다.";
 
-    printed(line: &str) = "kubectl prints: {line}", "kubectl 출력: {line}";
     RUNTIME = "runtime", "런타임";
     LOG_FILE = "Log file", "로그 파일";
     COUNTERS = "CPU and memory", "CPU·메모리 사용량";

@@ -51,8 +51,11 @@ impl Layout {
     fn new(canvas: &Canvas<'_>) -> Self {
         let Canvas { w, h, .. } = *canvas;
         if canvas.is_narrow {
-            let gates = std::array::from_fn(|it| at(56.0, 74.0 + it as f64 * (h - 142.0) / 4.0));
-            return Self { user: at(56.0, 22.0), gates, etcd: at(56.0, h - 20.0), radius: 14.0 };
+            // A tall picture has room for the API server's name above, and for its words below.
+            let (top, foot) = if canvas.is_tall { (100.0, h - 92.0) } else { (74.0, h) };
+            let pitch = (foot - top - 68.0) / 4.0;
+            let gates = std::array::from_fn(|it| at(56.0, top + it as f64 * pitch));
+            return Self { user: at(56.0, 22.0), gates, etcd: at(56.0, foot - 20.0), radius: 14.0 };
         }
         let y = 138.0 + ((h - 300.0) / 2.0).max(-4.0);
         let gates = std::array::from_fn(|it| at(176.0 + it as f64 * (w - 320.0) / 4.0, y));
@@ -64,13 +67,14 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, request: &Request) {
     let layout = Layout::new(canvas);
     let Layout { user, gates, etcd, .. } = layout;
     let plane = match canvas.is_narrow {
-        true => Rect::new(30.0, 50.0, canvas.w - 36.0, canvas.h - 96.0),
+        true => Rect::new(30.0, 50.0, canvas.w - 36.0, etcd.y - 76.0),
         false => Rect::new(124.0, user.y - 133.0, canvas.w - 210.0, 195.0),
     };
     canvas.back.rect("plane", plane, 16.0);
     let name = orrery_i18n::map::API_SERVER[canvas.lang];
     match canvas.is_narrow {
-        true => canvas.front.right("bold part", plane.right() - 8.0, plane.y + 9.0, name),
+        true if canvas.is_tall => canvas.front.left("bold part large", 82.0, plane.y + 16.0, name),
+        true => canvas.front.centered("bold part", canvas.w * 0.6, plane.y + 7.0, name),
         false => canvas.front.left("bold part", plane.x + 12.0, plane.y + 9.0, name),
     }
     let is_read = matches!(request.verb.as_str(), "get" | "list");
@@ -111,7 +115,7 @@ fn sender(canvas: &mut Canvas<'_>, request: &Request, user: Point) {
     program(svg, Icon::Path(USER), user, if canvas.is_narrow { 17.0 } else { 22.0 }, false);
     if canvas.is_narrow {
         let action = format!("{} {}", request.verb, request.object);
-        svg.left("bold ink", 82.0, 14.0, &fitted(name, canvas.w - 90.0));
+        svg.left("bold ink", 82.0, 14.0, &fitted(name, canvas.w - 230.0));
         return svg.left("bold now", 82.0, 31.0, &fitted(&action, canvas.w - 90.0));
     }
     svg.centered("bold ink", user.x, user.y - 93.0, &fitted(name, 116.0));
@@ -238,8 +242,10 @@ fn respond(canvas: &mut Canvas<'_>, request: &Request, layout: &Layout, from: Po
     if canvas.is_narrow {
         let way = lane(&[(from.x - 14.0, from.y), (14.0, from.y), (14.0, user.y), (32.0, user.y)]);
         let cue = canvas.trip(kind, &[&way]);
-        let center = at(canvas.w - 14.0 - width_of(&status) / 2.0, canvas.h - 20.0);
-        return canvas.front.from(cue, &mut |svg| pill(svg, tone, center, &status));
+        let center = at(canvas.w - 14.0 - width_of(&status) / 2.0, 13.0);
+        canvas.front.from(cue, &mut |svg| pill(svg, tone, center, &status));
+        let area = Rect::new(8.0, layout.etcd.y + 26.0, canvas.w - 16.0, 0.0);
+        return quote(canvas, request, area, cue);
     }
     let y = user.y + 82.0;
     let x = from.x.max(layout.gates[0].x);
@@ -247,18 +253,24 @@ fn respond(canvas: &mut Canvas<'_>, request: &Request, layout: &Layout, from: Po
     let cue = canvas.trip(kind, &[&way]);
     let center = at(user.x + 8.0 + width_of(&status) / 2.0, y + 20.0);
     canvas.front.from(cue, &mut |svg| pill(svg, tone, center, &status));
+    quote(canvas, request, Rect::new(244.0, y + 12.0, canvas.w - 330.0, 0.0), cue);
+}
+
+/// Draws the server's error, or the plugins that changed the object, from the top of `area` down.
+fn quote(canvas: &mut Canvas<'_>, request: &Request, area: Rect, cue: Cue) {
+    let is_good = request.code < Some(400);
     let words = match request.changed_by.as_slice() {
-        plugins if code < 400 && !plugins.is_empty() => {
+        plugins if is_good && !plugins.is_empty() => {
             texts::changed_by(&plugins.join(", ")).plain(canvas.lang)
         }
         _ => request.message.to_string(),
     };
-    let width = canvas.w - 330.0;
-    let lines = wrapped(&words, width - 20.0, ((canvas.h - y - 30.0) / 16.0).min(4.0) as usize);
-    if !lines.is_empty() {
-        let bounds = Rect::new(244.0, y + 12.0, width, 14.0 + lines.len() as f64 * 16.0);
+    let lines_max = ((canvas.h - area.y - 18.0) / 16.0).min(4.0) as usize;
+    let lines = wrapped(&words, area.w - 20.0, lines_max);
+    if lines_max > 0 && !lines.is_empty() {
+        let bounds = Rect { h: 14.0 + lines.len() as f64 * 16.0, ..area };
         canvas.front.from(cue, &mut |svg| {
-            sheet(svg, if code < 400 { "now tinted" } else { "bad tinted" }, bounds);
+            sheet(svg, if is_good { "now tinted" } else { "bad tinted" }, bounds);
             for (index, line) in lines.iter().enumerate() {
                 svg.left("soft", bounds.x + 10.0, bounds.y + 15.0 + index as f64 * 16.0, line);
             }

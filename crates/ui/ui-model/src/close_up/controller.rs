@@ -60,13 +60,31 @@ struct Layout {
     drum: Rect,
     hub: Point,
     hub_radius: f64,
+    plane: Rect,
     center: Point,
     radius: f64,
+    /// The radius of a station.
+    size: f64,
+    /// Whether etcd is above the API server, and not beside it.
+    is_stacked: bool,
 }
 
 impl Layout {
     fn new(canvas: &Canvas<'_>) -> Self {
-        let Canvas { w, h, is_narrow, .. } = *canvas;
+        let Canvas { w, h, is_narrow, is_tall, .. } = *canvas;
+        if is_tall {
+            let plane = Rect::new(102.0, 150.0, w - 108.0, h - 154.0);
+            return Self {
+                drum: Rect::new(6.0, 4.0, w - 12.0, 134.0),
+                hub: at(52.0, 196.0),
+                hub_radius: 30.0,
+                plane,
+                center: at(w - 182.0, plane.bottom() - 146.0),
+                radius: 90.0,
+                size: 19.0,
+                is_stacked: true,
+            };
+        }
         let drum = match is_narrow {
             true => Rect::new(4.0, 8.0, 108.0, h - 16.0),
             false => Rect::new(14.0, 8.0, 190.0, h - 16.0),
@@ -76,8 +94,47 @@ impl Layout {
         let left = hub.x + hub_radius + if is_narrow { 4.0 } else { 24.0 };
         let radius =
             ((h - 96.0) / 2.0).min((w - left - if is_narrow { 40.0 } else { 140.0 }) / 2.0);
-        let center = at((left + w) / 2.0 - if is_narrow { 10.0 } else { 40.0 }, h / 2.0);
-        Self { drum, hub, hub_radius, center, radius }
+        Self {
+            drum,
+            hub,
+            hub_radius,
+            plane: Rect::new(left, 4.0, w - left - 6.0, h - 8.0),
+            center: at((left + w) / 2.0 - if is_narrow { 10.0 } else { 40.0 }, h / 2.0),
+            radius,
+            size: if is_narrow { 16.0 } else { 22.0 },
+            is_stacked: false,
+        }
+    }
+
+    /// Returns a watch event's way from etcd to the API server, and on to the loop.
+    fn event(&self) -> [Lane; 2] {
+        let Point { x, y } = self.hub;
+        let reach = self.hub_radius + 4.0;
+        let watch = self.on_loop(WATCH);
+        let goal = (watch.x - self.size - 6.0, watch.y);
+        match self.is_stacked {
+            true => [
+                lane(&[(x + 8.0, self.drum.bottom() - 4.0), (x + 8.0, y - reach)]),
+                lane(&[(x + 8.0, y + reach), (x + 8.0, watch.y), goal]),
+            ],
+            false => [
+                lane(&[(self.drum.right(), y - 8.0), (x - reach, y - 8.0)]),
+                lane(&[(x, y - self.hub_radius), (x, watch.y), goal]),
+            ],
+        }
+    }
+
+    /// Returns a write's way from the loop to the API server, and on to etcd.
+    fn write(&self) -> [Lane; 2] {
+        let Point { x, y } = self.hub;
+        let act = self.on_loop(ACT);
+        let turn = if self.is_stacked { x - 8.0 } else { x };
+        let to_hub = [(act.x - self.size, act.y), (turn, act.y), (turn, y + self.hub_radius + 6.0)];
+        let to_drum = match self.is_stacked {
+            true => [(turn, y - self.hub_radius), (turn, self.drum.bottom() + 1.0)],
+            false => [(x - self.hub_radius, y + 8.0), (self.drum.right() + 5.0, y + 8.0)],
+        };
+        [lane(&to_hub), lane(&to_drum)]
     }
 
     /// Returns the point of the loop at tens of degrees, clockwise from the right.
@@ -102,11 +159,9 @@ const ACT: usize = 12;
 pub(super) fn draw(canvas: &mut Canvas<'_>, it: &ControlLoop) {
     let layout = Layout::new(canvas);
     let Canvas { w, h, lang, is_narrow, .. } = *canvas;
-    let Layout { hub: server, hub_radius, .. } = layout;
+    let Layout { hub: server, hub_radius, size, is_stacked, .. } = layout;
     let [watch, act] = [WATCH, ACT].map(|tens| layout.on_loop(tens));
-    let size = if is_narrow { 16.0 } else { 22.0 };
-    let left = server.x + hub_radius + if is_narrow { 4.0 } else { 24.0 };
-    canvas.back.rect("plane", Rect::new(left, 4.0, w - left - 6.0, h - 8.0), 16.0);
+    canvas.back.rect("plane", layout.plane, 16.0);
     let kind =
         if it.owner.kind == "Service" { "EndpointSlice" } else { kind_name(&it.owner.kind, lang) };
     canvas.front.right(
@@ -116,19 +171,8 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, it: &ControlLoop) {
         &orrery_i18n::close_up::controller_of(kind).plain(lang),
     );
     canvas.back.oval("bin", disc(layout.center, layout.radius - size));
-    let wall = layout.drum.right();
-    let event = [
-        lane(&[(wall, server.y - 8.0), (server.x - hub_radius - 4.0, server.y - 8.0)]),
-        lane(&[
-            (server.x, server.y - hub_radius),
-            (server.x, watch.y),
-            (watch.x - size - 6.0, watch.y),
-        ]),
-    ];
-    let write = [
-        lane(&[(act.x - size, act.y), (server.x, act.y), (server.x, server.y + hub_radius + 6.0)]),
-        lane(&[(server.x - hub_radius, server.y + 8.0), (wall + 5.0, server.y + 8.0)]),
-    ];
+    let event = layout.event();
+    let write = layout.write();
     let arcs = [WATCH, COMPARE, ACT].map(|tens| layout.arc(tens));
     event.iter().for_each(|it| watch_lane(&mut canvas.back, it));
     write.iter().for_each(|it| canvas.back.arrow("faint", it));
@@ -146,9 +190,10 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, it: &ControlLoop) {
         };
         let kind = orrery_i18n::stored::short_kind(&id.kind, lang);
         let lines = wrapped(&text(kind).plain(lang), if is_narrow { 74.0 } else { 140.0 }, 2);
+        let x = if is_stacked { server.x + 54.0 } else { server.x };
         canvas.front.from(heard, &mut |svg| {
             for (line, words) in lines.iter().rev().enumerate() {
-                svg.centered("bold vote", server.x, watch.y - 14.0 - line as f64 * 14.0, words);
+                svg.centered("bold vote", x, watch.y - 14.0 - line as f64 * 14.0, words);
             }
         });
     }
@@ -169,13 +214,17 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, it: &ControlLoop) {
     } else {
         acted = Cue::Future;
     }
-    canvas.trip(BeatKind::Request, &[&arcs[2]]);
+    let returned = canvas.trip(BeatKind::Request, &[&arcs[2]]).end();
     let adds = round.is_none_or(|it| it.added > 0);
-    stations(canvas, &layout, adds, [(heard.end(), turned), (turned, acted), (acted, Cue::Future)]);
+    let compared_until = if acted == Cue::Future { returned } else { acted };
+    let lit = [(heard.end(), turned), (turned, compared_until), (acted, returned)];
+    stations(canvas, &layout, adds, lit);
+    canvas.front.from(returned, &mut |svg| program(svg, Icon::Path(EYE), watch, size, true));
     // Once its writes are stored, the loop counts again.
     let again = if round.is_some() { stored } else { Cue::Future };
-    arithmetic(canvas, &layout, it, round.map_or(&it.now, |it| &it.before), [compared, again]);
-    arithmetic(canvas, &layout, it, &it.now, [again, Cue::Future]);
+    let before = round.map_or(&it.now, |it| &it.before);
+    arithmetic(canvas, &layout, it, [before, before], [compared, again]);
+    arithmetic(canvas, &layout, it, [before, &it.now], [again, Cue::Future]);
     hub(&mut canvas.front, server, hub_radius, map::API_SERVER[lang]);
     store(canvas, layout.drum, it, stored);
 }
@@ -183,7 +232,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, it: &ControlLoop) {
 /// Draws the three stations. Each is lit between two cues.
 fn stations(canvas: &mut Canvas<'_>, layout: &Layout, adds: bool, lit: [(Cue, Cue); 3]) {
     let Canvas { lang, is_narrow, .. } = *canvas;
-    let size = if is_narrow { 16.0 } else { 22.0 };
+    let size = layout.size;
     let all = [
         (WATCH, EYE, texts::WATCH),
         (COMPARE, SCALES, texts::COMPARE),
@@ -198,19 +247,20 @@ fn stations(canvas: &mut Canvas<'_>, layout: &Layout, adds: bool, lit: [(Cue, Cu
         match tens {
             WATCH => svg.left(look, center.x - 4.0, center.y - size - 12.0, name[lang]),
             ACT => svg.left(look, center.x + size + 8.0, center.y + size + 8.0, name[lang]),
-            _ if is_narrow => {
+            _ if is_narrow && !layout.is_stacked => {
                 svg.right(look, center.x + 26.0, center.y - layout.radius + 2.0, name[lang])
             }
-            _ => svg.left(look, center.x + size + 8.0, center.y, name[lang]),
+            _ => svg.left(look, center.x + size + 6.0, center.y, name[lang]),
         }
     }
 }
 
+/// Draws a count. What the round has changed has its old value beside it.
 fn arithmetic(
     canvas: &mut Canvas<'_>,
     layout: &Layout,
     it: &ControlLoop,
-    count: &Count,
+    [before, count]: [&Count; 2],
     [from, until]: [Cue; 2],
 ) {
     let lang = canvas.lang;
@@ -224,13 +274,18 @@ fn arithmetic(
     let Point { x, y } = layout.center;
     let difference = wanted.abs_diff(present);
     let rows = [
-        (-26.0, "", wanted.to_string(), of_wanted),
-        (-4.0, "", present.to_string(), of_present),
-        (26.0, tone, difference.to_string(), result),
+        (-26.0, "", [wanted, wanted], of_wanted),
+        (-4.0, "", [before.present, present], of_present),
+        (26.0, tone, [before.wanted.abs_diff(before.present), difference], result),
     ];
     canvas.front.between(from, until, &mut |svg| {
-        for (dy, tone, number, word) in &rows {
-            svg.right(&format!("count {tone}"), x - 16.0, y + dy, number);
+        for (dy, tone, [old, new], word) in &rows {
+            let number = new.to_string();
+            svg.right(&format!("count {tone}"), x - 16.0, y + dy, &number);
+            if old != new {
+                let right = x - 22.0 - 10.0 * number.len() as f64;
+                svg.right("", right, y + dy + 1.0, &format!("{old} →"));
+            }
             svg.left(
                 if tone.is_empty() { "soft" } else { tone },
                 x - 10.0,
@@ -249,26 +304,30 @@ fn store(canvas: &mut Canvas<'_>, bounds: Rect, it: &ControlLoop, stored: Cue) {
     drum(&mut canvas.back, "", bounds, 34.0);
     let svg = &mut canvas.front;
     svg.centered("bold ink large", bounds.centre().x, bounds.y + 17.0, "etcd");
-    let owner = Rect::new(bounds.x + 6.0, bounds.y + 44.0, bounds.w - 12.0, 62.0);
+    // A drum that is wider than high has the records beside their owner.
+    let is_flat = bounds.w > bounds.h;
+    let width = if is_flat { 130.0 } else { bounds.w - 12.0 };
+    let owner = Rect::new(bounds.x + 6.0, bounds.y + 44.0, width, 62.0);
     let x = owner.x + 7.0;
     sheet(svg, "part tinted", owner);
     svg.left("", x, owner.y + 13.0, &fitted(kind_name(&it.owner.kind, lang), owner.w - 16.0));
     svg.left("bold ink", x, owner.y + 28.0, &fitted(&it.owner.name, owner.w - 12.0));
-    let count = |svg: &mut Svg, y: f64, number: u32, word: &str| {
+    let count = |svg: &mut Svg, Point { x, y }: Point, number: u32, word: &str| {
         let number = number.to_string();
         svg.left("count", x, y, &number);
         svg.left("soft", x + 4.0 + number.len() as f64 * 10.0, y + 1.0, word);
     };
-    let area = Rect::new(
-        x,
-        owner.bottom() + 30.0,
-        owner.w - 12.0,
-        bounds.bottom() - owner.bottom() - 44.0,
-    );
+    let corner = match is_flat {
+        true => at(owner.right() + 14.0, owner.y + 22.0),
+        false => at(x, owner.bottom() + 30.0),
+    };
+    let size = at(bounds.right() - corner.x - 11.0, bounds.bottom() - corner.y - 14.0);
+    let area = Rect::new(corner.x, corner.y, size.x, size.y);
+    let known = it.round.as_ref().map_or(&it.now, |it| &it.before);
     let state = |svg: &mut Svg, it: &Count| {
-        count(svg, owner.y + 47.0, it.wanted, of_wanted[lang]);
-        count(svg, owner.bottom() + 16.0, it.present, of_present[lang]);
-        items(svg, area, it);
+        count(svg, at(x, owner.y + 47.0), it.wanted, of_wanted[lang]);
+        count(svg, at(area.x, area.y - 14.0), it.present, of_present[lang]);
+        items(svg, area, it, known);
     };
     if let Some(round) = &it.round {
         svg.until(stored, &mut |svg| state(svg, &round.before));
@@ -276,8 +335,9 @@ fn store(canvas: &mut Canvas<'_>, bounds: Rect, it: &ControlLoop, stored: Cue) {
     svg.from(stored, &mut |svg| state(svg, &it.now));
 }
 
-/// Draws a record for each that is present, and an outline for each that is missing.
-fn items(svg: &mut Svg, area: Rect, count: &Count) {
+/// Draws a record for each that is present, and an outline for each that is missing. Those that
+/// were not there `before` stand out.
+fn items(svg: &mut Svg, area: Rect, count: &Count, before: &Count) {
     const CELL: (f64, f64) = (41.0, 44.0);
     let across = (area.w / CELL.0) as usize;
     let room = across * ((area.h / CELL.1) as usize).max(1);
@@ -295,8 +355,14 @@ fn items(svg: &mut Svg, area: Rect, count: &Count) {
         let center = place(index);
         match count.items.get(index) {
             Some(pod) => {
+                let is_complete = before.items.len() == before.present as usize;
+                let is_new = is_complete && before.items.iter().all(|it| it.name != pod.name);
+                if is_new {
+                    svg.oval("glow", disc(center, 18.0));
+                }
                 record(svg, pod, center, 26.0);
-                svg.centered("", center.x, center.y + 21.0, &fitted(&pod.name, CELL.0));
+                let look = if is_new { "now" } else { "" };
+                svg.centered(look, center.x, center.y + 23.0, &fitted(&pod.name, CELL.0));
             }
             None => svg.shape("record now dashed", HEXAGON, center, 26.0),
         }

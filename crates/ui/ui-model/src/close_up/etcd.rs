@@ -6,19 +6,23 @@ use orrery_view::beat::BeatKind;
 use orrery_view::close_up::{Database, KeyRow, KeyValue, Transfer, TransferKind};
 use orrery_view::geometry::{Point, Rect};
 use orrery_view::map::route::Lane;
+use orrery_view::masters::PodMark;
 use orrery_view::pod::PodDisplayState;
 use orrery_view::subject::{Location, Part};
 
 use crate::drawing::film::{Canvas, Cue};
-use crate::drawing::shapes::{Icon, at, drum, hub, lane, pill, program, sheet, watch_lane};
+use crate::drawing::legend::{self, Traveller};
+use crate::drawing::shapes::{
+    Icon, at, drum, hub, lane, laptop, pill, program, record, sheet, watch_lane,
+};
 use crate::drawing::svg::{Svg, fitted, width_of};
 
 /// The most messages that one film plays.
 const TRANSFERS_MAX: usize = 7;
 
 pub(super) fn sentence(it: &Database, lang: Lang) -> Message {
-    let is_write = |it: &&Transfer| matches!(it.kind, TransferKind::Write(_));
-    let Some(write) = it.transfers.iter().rfind(is_write).filter(|_| it.alarms.is_empty()) else {
+    let latest = it.transfers.iter().rfind(|it| is_write(it));
+    let Some(write) = latest.filter(|_| it.alarms.is_empty()) else {
         return match it.alarms.as_slice() {
             [] => texts::holds(it.keys, it.revision),
             alarms => texts::has_alarm(&alarms.join(", ")),
@@ -31,6 +35,10 @@ pub(super) fn sentence(it: &Database, lang: Lang) -> Message {
         [] => texts::wrote(key, write.revision),
         names => texts::told(key, write.revision, &names.join(", ")),
     }
+}
+
+const fn is_write(transfer: &Transfer) -> bool {
+    matches!(transfer.kind, TransferKind::Write(_))
 }
 
 fn part(transfer: &Transfer) -> Option<Part> {
@@ -73,53 +81,87 @@ struct Layout {
     /// The three watchers that are drawn.
     watchers: [(Part, Point); 3],
     size: f64,
+    /// Whether etcd is below the API server, and not beside it.
+    is_stacked: bool,
 }
 
 impl Layout {
     fn new(canvas: &Canvas<'_>, it: &Database) -> Self {
-        let Canvas { w, h, is_narrow, .. } = *canvas;
-        let width = if is_narrow { w - 158.0 } else { w - 390.0 };
-        let drum = Rect::new(w - width - 4.0, 4.0, width, h - 8.0);
-        let (radius, size, x) = if is_narrow { (24.0, 15.0, 36.0) } else { (48.0, 20.0, 150.0) };
-        let hub = at(drum.x - radius - if is_narrow { 18.0 } else { 50.0 }, h / 2.0 + 4.0);
+        let Canvas { w, h, is_narrow, is_tall, .. } = *canvas;
         let mut parts = it.transfers.iter().rev().filter_map(part);
         let of_node = parts.find(|it| matches!(it, Part::Kubelet | Part::Proxy));
+        let watchers = |[controllers, scheduler, node]: [Point; 3]| {
+            let of_node = of_node.unwrap_or(Part::Kubelet);
+            [(Part::Controllers, controllers), (Part::Scheduler, scheduler), (of_node, node)]
+        };
+        if is_tall {
+            return Self {
+                drum: Rect::new(8.0, 192.0, w - 16.0, h - 196.0),
+                hub: at(w / 2.0, 106.0),
+                radius: 44.0,
+                kubectl: at(58.0, 22.0),
+                watchers: watchers([at(58.0, 106.0), at(w - 58.0, 106.0), at(w - 58.0, 22.0)]),
+                size: 17.0,
+                is_stacked: true,
+            };
+        }
+        let width = if is_narrow { w - 158.0 } else { w - 390.0 };
+        let drum = Rect::new(w - width - 8.0, 4.0, width, h - 8.0);
+        let (radius, size, x) = if is_narrow { (24.0, 15.0, 36.0) } else { (48.0, 20.0, 160.0) };
+        let hub = at(drum.x - radius - if is_narrow { 18.0 } else { 50.0 }, h / 2.0 + 4.0);
         let gap = h / 2.0 - 62.0;
-        let watchers = [
-            (Part::Controllers, at(x, hub.y - gap)),
-            (Part::Scheduler, at(x, hub.y)),
-            (of_node.unwrap_or(Part::Kubelet), at(x, hub.y + gap)),
-        ];
-        Self { drum, hub, radius, kubectl: at(hub.x + radius * 0.45, 22.0), watchers, size }
+        Self {
+            drum,
+            hub,
+            radius,
+            kubectl: at(hub.x + radius * 0.45, 22.0),
+            watchers: watchers([-gap, 0.0, gap].map(|dy| at(x, hub.y + dy))),
+            size,
+            is_stacked: false,
+        }
     }
 
-    /// Returns the lane from a watcher to the API server. `side` moves it aside.
+    /// Returns the lane from a program to the API server. `side` moves it aside.
     fn lane_of(&self, Point { x, y }: Point, side: f64) -> Lane {
-        let start = (x + self.size + 5.0, y + side);
+        let across = (self.hub.x - x).signum();
+        let start = (x + across * (self.size + 5.0), y + side);
         if y == self.hub.y {
-            return lane(&[start, (self.hub.x - self.radius - 5.0, y + side)]);
+            return lane(&[start, (self.hub.x - across * (self.radius + 5.0), y + side)]);
         }
-        let sign = (self.hub.y - y).signum();
-        let turn = self.hub.x - self.radius * 0.4 - side * sign;
-        lane(&[start, (turn, y + side), (turn, self.hub.y - sign * (self.radius + 2.0))])
+        let down = (self.hub.y - y).signum();
+        let turn = self.hub.x - across * (self.radius * 0.4 + side * down);
+        lane(&[start, (turn, y + side), (turn, self.hub.y - down * (self.radius + 2.0))])
     }
 
     fn of_kubectl(&self) -> Lane {
-        lane(&[(self.kubectl.x, 36.0), (self.kubectl.x, self.hub.y - self.radius - 1.0)])
+        match self.is_stacked {
+            true => self.lane_of(self.kubectl, 0.0),
+            false => lane(&[(self.kubectl.x, 44.0), (self.kubectl.x, self.hub.y - self.radius)]),
+        }
+    }
+
+    /// Returns the lane from the API server to etcd.
+    fn to_drum(&self, side: f64) -> Lane {
+        let Point { x, y } = self.hub;
+        match self.is_stacked {
+            true => lane(&[(x + side, y + self.radius + 3.0), (x + side, self.drum.y - 5.0)]),
+            false => lane(&[(x + self.radius + 3.0, y + side), (self.drum.x - 5.0, y + side)]),
+        }
+    }
+
+    /// Returns the way from the terminal to etcd, past the API server.
+    fn bypass(&self) -> Lane {
+        let Point { x, y } = self.kubectl;
+        match self.is_stacked {
+            true => lane(&[(x - 22.0, y), (14.0, y), (14.0, self.drum.y + 10.0)]),
+            false => lane(&[(x + 22.0, y), (self.drum.x - 2.0, y)]),
+        }
     }
 
     fn row(&self, index: usize) -> Rect {
         let pitch = ((self.drum.h - 100.0) / 4.0).min(56.0);
-        Rect::new(self.drum.x + 18.0, 74.0 + index as f64 * pitch, self.drum.w - 26.0, pitch - 5.0)
-    }
-
-    /// Returns the lane from the API server to a row.
-    fn to_row(&self, index: usize, side: f64) -> Lane {
-        let y = self.hub.y + side;
-        let x = self.drum.x + 3.0 + side / 2.0;
-        let row = self.row(index);
-        let goal = row.centre().y + side;
-        lane(&[(self.hub.x + self.radius + 3.0, y), (x, y), (x, goal), (row.x - 3.0, goal)])
+        let y = self.drum.y + 70.0 + index as f64 * pitch;
+        Rect::new(self.drum.x + 12.0, y, self.drum.w - 22.0, pitch - 5.0)
     }
 }
 
@@ -131,58 +173,66 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, it: &Database, since: Option<u64>) {
         canvas.back.arrow("faint", &layout.lane_of(center, 5.0));
         watch_lane(&mut canvas.back, &layout.lane_of(center, -5.0));
     }
-    let [x, wall] = [layout.hub.x + layout.radius, layout.drum.x];
-    canvas
-        .back
-        .path("wire faint", &lane(&[(x, layout.hub.y + 5.0), (wall, layout.hub.y + 5.0)]).path());
-    watch_lane(&mut canvas.back, &lane(&[(x, layout.hub.y - 5.0), (wall, layout.hub.y - 5.0)]));
-    let is_write = |it: &Transfer| matches!(it.kind, TransferKind::Write(_));
+    canvas.back.arrow("faint", &layout.to_drum(7.0));
+    watch_lane(&mut canvas.back, &layout.to_drum(-7.0));
     let last_write = it.transfers.iter().rposition(is_write).unwrap_or(0);
     let first =
         since.map_or(last_write, |since| it.transfers.partition_point(|it| it.record <= since));
     let first = first.max(it.transfers.len().saturating_sub(TRANSFERS_MAX));
-    let mut cues: Vec<Cue> = Vec::new();
+    let mut timed: Vec<(&Transfer, Cue)> = Vec::new();
     for (index, transfer) in it.transfers.iter().enumerate() {
         canvas.play_if(index >= first);
-        cues.push(play(canvas, &layout, transfer).end());
+        timed.push((transfer, play(canvas, &layout, transfer)));
     }
-    let timed: Vec<(&Transfer, Cue)> = it.transfers.iter().zip(cues).collect();
+    let writes = timed.iter().filter(|it| is_write(it.0)).map(|(write, cue)| (*write, cue.end()));
+    let writes: Vec<(&Transfer, Cue)> = writes.collect();
     for (index, key) in it.rows.iter().enumerate() {
-        let writes = timed.iter().filter(|it| it.0.row == index && is_write(it.0));
-        row(canvas, layout.row(index), key, &writes.copied().collect::<Vec<_>>());
+        let own: Vec<(&Transfer, Cue)> =
+            writes.iter().filter(|it| it.0.row == index).copied().collect();
+        row(canvas, layout.row(index), key, &own);
     }
-    let playing = timed.iter().filter(|it| is_write(it.0) && it.1 != Cue::Past);
-    lid(canvas, &layout, it, &playing.copied().collect::<Vec<_>>());
+    timed.retain(|it| it.1 != Cue::Past);
+    for (event, cue) in timed.iter().filter(|it| !is_write(it.0)) {
+        let bounds = layout.row(event.row);
+        let source = at(bounds.x - 1.0, bounds.centre().y);
+        canvas.front.from(*cue, &mut |svg| Traveller::WatchEvent.draw(svg, source));
+    }
+    lid(canvas, &layout, it, &writes);
     programs(canvas, &layout, &timed);
+    key_to_lanes(canvas, &layout);
 }
 
 fn play(canvas: &mut Canvas<'_>, layout: &Layout, transfer: &Transfer) -> Cue {
     let watcher = layout.watchers.iter().find(|it| Some(it.0) == part(transfer)).map(|it| it.1);
     match (&transfer.kind, watcher) {
         (TransferKind::WatchEvent, Some(center)) => {
-            let from_row = layout.to_row(transfer.row, -5.0).reversed();
-            canvas.trip(BeatKind::Watch, &[&from_row, &layout.lane_of(center, -5.0).reversed()])
+            let from_drum = layout.to_drum(-7.0).reversed();
+            canvas.trip(BeatKind::Watch, &[&from_drum, &layout.lane_of(center, -5.0).reversed()])
         }
         (TransferKind::WatchEvent, None) => Cue::Past,
         (TransferKind::Write(_), _) if transfer.is_direct => {
-            let Point { x, y } = layout.kubectl;
-            let turn = layout.to_row(transfer.row, 5.0).0.split_off(1);
-            let start = [at(x + 18.0, y), at(turn[0].x, y)];
-            let way = Lane(start.into_iter().chain(turn.into_iter().skip(1)).collect());
-            let cue = canvas.trip(BeatKind::Write, &[&way]);
-            if cue != Cue::Past {
-                let center = at(layout.drum.x - 12.0, y + 28.0);
-                canvas.front.from(cue, &mut |svg| pill(svg, "now", center, "etcdctl"));
-            }
-            cue
+            canvas.trip(BeatKind::Write, &[&layout.bypass()])
         }
         (TransferKind::Write(_), _) => {
             let by_user =
                 (transfer.program == Some(Location::Terminal)).then(|| layout.of_kubectl());
             let first = watcher.map(|it| layout.lane_of(it, 5.0)).or(by_user);
-            let to_row = layout.to_row(transfer.row, 5.0);
-            canvas.trip(BeatKind::Write, &first.iter().chain([&to_row]).collect::<Vec<_>>())
+            let to_drum = layout.to_drum(7.0);
+            canvas.trip(BeatKind::Write, &first.iter().chain([&to_drum]).collect::<Vec<_>>())
         }
+    }
+}
+
+/// Words what a write has replaced. Of two counts, only the one that changed is named.
+fn replaced(old: &KeyValue, new: &KeyValue, lang: Lang) -> String {
+    match (old, new) {
+        _ if old == new => String::new(),
+        (KeyValue::Replicas { wanted, ready }, KeyValue::Replicas { ready: now, .. })
+            if ready == now =>
+        {
+            texts::wanted(*wanted).plain(lang)
+        }
+        _ => worded(old, lang),
     }
 }
 
@@ -195,6 +245,7 @@ fn row(canvas: &mut Canvas<'_>, bounds: Rect, key: &KeyRow, writes: &[(&Transfer
         TransferKind::WatchEvent => None,
     });
     let states: Vec<(&KeyValue, u64, Cue)> = first.into_iter().chain(written).collect();
+    let slot = key.slot.unwrap_or(0);
     for (index, (value, revision, cue)) in states.iter().enumerate() {
         let until = states.get(index + 1).map_or(Cue::Future, |it| it.2);
         let is_fresh = *cue != Cue::Past;
@@ -204,18 +255,25 @@ fn row(canvas: &mut Canvas<'_>, bounds: Rect, key: &KeyRow, writes: &[(&Transfer
             None => "cable",
         };
         let text = worded(value, lang);
-        let old = index.checked_sub(1).filter(|_| is_fresh).map(|it| worded(states[it].0, lang));
-        let room = bounds.w - 68.0;
-        let old = old.filter(|it| *it != text && width_of(it) + width_of(&text) < room);
-        let [upper, lower] = [0.29, 0.71].map(|it| bounds.y + bounds.h * it);
+        let before = index.checked_sub(1).filter(|_| is_fresh);
+        let old = before.map(|it| replaced(states[it].0, value, lang)).unwrap_or_default();
+        let indent = if matches!(value, KeyValue::Pod(..)) { 27.0 } else { 10.0 };
+        let room = bounds.w - indent - 54.0;
+        let has_old = !old.is_empty() && old != text && width_of(&old) + width_of(&text) < room;
+        let [upper, lower] = [0.28, 0.7].map(|it| bounds.y + bounds.h * it);
         canvas.front.between(*cue, until, &mut |svg| {
             let outline = if **value == KeyValue::Deleted { "dashed" } else { "tinted" };
-            svg.tinted(key.slot.unwrap_or(0), &mut |svg| {
-                sheet(svg, &format!("{tone} {outline}"), bounds)
-            });
-            svg.left("soft", bounds.x + 8.0, upper, &fitted(&key.key, bounds.w - 16.0));
-            let x = bounds.x + 8.0 + old.as_deref().map_or(0.0, |it| width_of(it) + 5.0);
-            svg.left("struck", bounds.x + 8.0, lower, old.as_deref().unwrap_or_default());
+            svg.tinted(slot, &mut |svg| sheet(svg, &format!("{tone} {outline}"), bounds));
+            svg.left("soft", bounds.x + 10.0, upper, &fitted(&key.key, bounds.w - 18.0));
+            if let KeyValue::Pod(_, look) = value {
+                let mark = PodMark { name: key.key.clone(), slot, look: *look };
+                record(svg, &mark, at(bounds.x + 16.0, lower), 14.0);
+            }
+            let mut x = bounds.x + indent;
+            if has_old {
+                svg.left("struck", x, lower, &old);
+                x += width_of(&old) + 4.0;
+            }
             svg.left(
                 if is_fresh { "bold now" } else { "bold ink" },
                 x,
@@ -223,12 +281,8 @@ fn row(canvas: &mut Canvas<'_>, bounds: Rect, key: &KeyRow, writes: &[(&Transfer
                 &fitted(&text, room),
             );
             let number = revision.to_string();
-            svg.right(
-                if is_fresh { "bold now large" } else { "bold" },
-                bounds.right() - 8.0,
-                lower,
-                &number,
-            );
+            let center = at(bounds.right() - 12.0 - width_of(&number) / 2.0, lower - 1.0);
+            pill(svg, if is_fresh { "now strong" } else { "cable" }, center, &number);
         });
     }
 }
@@ -238,22 +292,23 @@ fn lid(canvas: &mut Canvas<'_>, layout: &Layout, it: &Database, writes: &[(&Tran
     let lang = canvas.lang;
     let drum = layout.drum;
     let x = drum.centre().x;
+    let y = drum.y + 24.0;
     let svg = &mut canvas.front;
-    svg.right("count", x - 42.0, 28.0, "etcd");
-    svg.right("soft", x + 20.0, 29.0, texts::REVISION[lang]);
+    svg.right("count", x - 42.0, y, "etcd");
+    svg.right("soft", x + 20.0, y + 1.0, texts::REVISION[lang]);
     let mut from = Cue::Past;
-    for (transfer, cue) in writes {
+    for (transfer, cue) in writes.iter().filter(|it| it.1 != Cue::Past) {
         let text = (transfer.revision - 1).to_string();
-        svg.between(from, *cue, &mut |svg| svg.left("count", x + 26.0, 28.0, &text));
+        svg.between(from, *cue, &mut |svg| svg.left("count", x + 26.0, y, &text));
         from = *cue;
     }
     svg.from(from, &mut |svg: &mut Svg| {
-        svg.left("count now", x + 26.0, 28.0, &it.revision.to_string())
+        svg.left("count now", x + 26.0, y, &it.revision.to_string())
     });
     if !it.prefix.is_empty() {
-        svg.left("", drum.x + 20.0, 63.0, &format!("{}…", it.prefix));
+        svg.left("", drum.x + 14.0, y + 35.0, &format!("{}…", it.prefix));
     }
-    svg.right("", drum.right() - 12.0, 63.0, texts::LATEST_WRITE[lang]);
+    svg.right("", drum.right() - 12.0, y + 35.0, texts::LATEST_WRITE[lang]);
     // `etcdctl` prints sizes in these units too.
     let megabytes = |bytes: u64| format!("{:.1} MB", bytes as f64 / 1e6);
     let used = megabytes(it.bytes);
@@ -266,12 +321,17 @@ fn lid(canvas: &mut Canvas<'_>, layout: &Layout, it: &Database, writes: &[(&Tran
     svg.centered(tone, x, drum.bottom() - 18.0, &fitted(&note, drum.w - 40.0));
 }
 
-fn programs(canvas: &mut Canvas<'_>, layout: &Layout, timed: &[(&Transfer, Cue)]) {
-    let Canvas { lang, is_narrow, .. } = *canvas;
+/// Draws the programs. Those that take part in the transfers that play are lit.
+fn programs(canvas: &mut Canvas<'_>, layout: &Layout, playing: &[(&Transfer, Cue)]) {
+    let Canvas { lang, is_narrow, is_tall, .. } = *canvas;
     let svg = &mut canvas.front;
     hub(svg, layout.hub, layout.radius, map::API_SERVER[lang]);
-    program(svg, Icon::Program("kubectl"), layout.kubectl, 16.0, false);
-    svg.right("bold ink", layout.kubectl.x - 22.0, 15.0, "kubectl");
+    laptop(svg, layout.kubectl);
+    let client = if playing.iter().any(|it| it.0.is_direct) { "etcdctl" } else { "kubectl" };
+    match is_tall {
+        true => svg.centered("bold ink", layout.kubectl.x, 50.0, client),
+        false => svg.right("bold ink", layout.kubectl.x - 26.0, 15.0, client),
+    }
     for (own, center) in layout.watchers {
         let (symbol, role) = match own {
             Part::Controllers => ("controllers", texts::WATCHES_MANY),
@@ -279,30 +339,42 @@ fn programs(canvas: &mut Canvas<'_>, layout: &Layout, timed: &[(&Transfer, Cue)]
             Part::Proxy => ("kube-proxy", texts::WATCHES_SERVICES),
             _ => ("kubelet", texts::WATCHES_OWN),
         };
+        let transfers = || playing.iter().filter(|it| part(it.0) == Some(own));
+        let acts = |(it, cue): &(&Transfer, Cue)| if is_write(it) { *cue } else { cue.end() };
         program(svg, Icon::Program(symbol), center, layout.size, false);
+        svg.from(transfers().next().map_or(Cue::Future, acts), &mut |svg| {
+            program(svg, Icon::Program(symbol), center, layout.size, true);
+        });
         let title = name(own, lang).unwrap_or_default();
         let mut note = at(center.x - layout.size - 52.0, center.y + 27.0);
         if is_narrow {
-            svg.centered("bold ink", center.x, center.y + 25.0, title);
-            note = at(center.x, center.y + 44.0);
+            svg.centered("bold ink", center.x, center.y + layout.size + 11.0, title);
+            note = at(center.x, center.y + layout.size + 30.0);
         } else {
-            svg.right("bold ink", center.x - layout.size - 7.0, center.y - 9.0, title);
-            svg.right("", center.x - layout.size - 7.0, center.y + 7.0, role[lang]);
+            svg.right("bold ink", center.x - layout.size - 8.0, center.y - 9.0, title);
+            svg.right("", center.x - layout.size - 8.0, center.y + 7.0, role[lang]);
         }
-        let is_own = |it: &&(&Transfer, Cue)| {
-            it.0.kind == TransferKind::WatchEvent && part(it.0) == Some(own)
-        };
-        let mut events = timed.iter().filter(is_own).peekable();
+        let mut events = transfers().filter(|it| !is_write(it.0)).peekable();
         while let Some((event, cue)) = events.next() {
-            let text = if is_narrow {
-                event.revision.to_string()
-            } else {
-                texts::heard(event.revision).plain(lang)
+            let text = match is_narrow && !is_tall {
+                true => event.revision.to_string(),
+                false => texts::heard(event.revision).plain(lang),
             };
-            let tone = if *cue == Cue::Past { "cable" } else { "vote" };
-            svg.between(*cue, events.peek().map_or(Cue::Future, |it| it.1), &mut |svg| {
-                pill(svg, tone, note, &text)
-            });
+            let until = events.peek().map_or(Cue::Future, |it| it.1.end());
+            svg.between(cue.end(), until, &mut |svg| pill(svg, "vote", note, &text));
         }
+    }
+}
+
+/// Says what the two kinds of lanes carry, where there is room.
+fn key_to_lanes(canvas: &mut Canvas<'_>, layout: &Layout) {
+    let Canvas { h, lang, is_narrow, is_tall, .. } = *canvas;
+    let svg = &mut canvas.front;
+    let x = layout.hub.x;
+    if is_tall {
+        Traveller::WatchEvent.explain(svg, at(x - 108.0, 178.0), lang);
+        Traveller::Write.explain(svg, at(x + 28.0, 178.0), lang);
+    } else if !is_narrow {
+        legend::row(svg, &[Traveller::Write, Traveller::WatchEvent], at(x - 96.0, h - 14.0), lang);
     }
 }

@@ -60,8 +60,11 @@ struct Layout {
 
 impl Layout {
     fn new(canvas: &Canvas<'_>) -> Self {
-        let Canvas { w, h, is_narrow, .. } = *canvas;
+        let Canvas { w, h, is_narrow, is_tall, .. } = *canvas;
         let (lanes, room) = match is_narrow {
+            true if is_tall => {
+                (Rect::new(4.0, 264.0, w - 8.0, h - 268.0), Rect::new(4.0, 72.0, w - 8.0, 186.0))
+            }
             true => {
                 (Rect::new(4.0, 162.0, w - 8.0, h - 164.0), Rect::new(4.0, 42.0, w - 8.0, 116.0))
             }
@@ -70,10 +73,10 @@ impl Layout {
             }
         };
         let sky = room.y / 2.0 - 1.0;
-        let inset = if is_narrow { 12.0 } else { 30.0 };
+        let inset = if room.h < 150.0 { 12.0 } else { 22.0 };
         let pod =
             Rect::new(room.x + 126.0, room.y + inset, room.w - 134.0, room.h - 2.0 * inset - 18.0);
-        let y = pod.y + pod.h * 0.4;
+        let y = pod.y + pod.h * if room.h < 150.0 { 0.4 } else { 0.47 };
         Self {
             lanes,
             room,
@@ -83,6 +86,11 @@ impl Layout {
             runtime: at(room.x + 90.0, y),
             pod,
         }
+    }
+
+    /// Returns whether the node is so low that names stand beside their shapes, or are left out.
+    fn is_low(&self) -> bool {
+        self.room.h < 150.0
     }
 
     fn container(&self, index: usize, count: usize) -> Point {
@@ -96,7 +104,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, start: &PodStart, before: Option<&In
         _ => &[],
     };
     let layout = Layout::new(canvas);
-    let Canvas { lang, is_narrow, .. } = *canvas;
+    let lang = canvas.lang;
     canvas.back.rect("plane", layout.lanes, 14.0);
     room(&mut canvas.back, layout.room);
     canvas.back.rect("ghost faint", layout.pod, 10.0);
@@ -113,11 +121,16 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, start: &PodStart, before: Option<&In
     lanes(canvas, layout.lanes, start, &cues);
     let svg = &mut canvas.front;
     let more = match start.more_containers {
-        0 => start.pod.to_string(),
+        0 if layout.is_low() => start.pod.to_string(),
+        0 => String::new(),
         more => texts::more_containers(more).plain(lang),
     };
     chassis(svg, "", layout.room, &start.node, &fitted(&more, layout.room.w - 130.0));
-    hub(svg, layout.server, if is_narrow { 20.0 } else { 27.0 }, map::API_SERVER[lang]);
+    if !layout.is_low() {
+        let name = fitted(&format!("Pod {}", start.pod), layout.pod.w * 0.65);
+        svg.left("bold ink", layout.pod.x + 10.0, layout.pod.y + 13.0, &name);
+    }
+    hub(svg, layout.server, if layout.is_low() { 20.0 } else { 27.0 }, map::API_SERVER[lang]);
     program(svg, Icon::Path(CLOUD), layout.registry, 16.0, false);
     svg.left("soft", layout.registry.x + 22.0, layout.registry.y, texts::REGISTRY[lang]);
     for (center, symbol, name) in
@@ -131,7 +144,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, start: &PodStart, before: Option<&In
 /// Lets what a phase sends travel.
 fn travel(canvas: &mut Canvas<'_>, layout: &Layout, start: &PodStart, phase: &Phase, cue: Cue) {
     let Layout { server, registry, kubelet, runtime, pod, .. } = *layout;
-    let below = server.y + if canvas.is_narrow { 22.0 } else { 30.0 };
+    let below = server.y + if layout.is_low() { 22.0 } else { 30.0 };
     let above = kubelet.y - 20.0;
     let (kind, way) = match phase.kind {
         PhaseKind::Admit => {
@@ -151,7 +164,7 @@ fn travel(canvas: &mut Canvas<'_>, layout: &Layout, start: &PodStart, phase: &Ph
         }
         PhaseKind::Probe(index) => {
             let x = layout.container(index, start.containers.len()).x;
-            let y = pod.y - 7.0;
+            let y = pod.y - if layout.is_low() { 7.0 } else { 11.0 };
             let side = kubelet.x + 20.0;
             let way = [
                 (kubelet.x, kubelet.y),
@@ -170,6 +183,17 @@ fn travel(canvas: &mut Canvas<'_>, layout: &Layout, start: &PodStart, phase: &Ph
             canvas.travel(cue, BeatKind::Refused, &[&half], Ending::Stop);
         }
         _ => canvas.travel(cue, kind, &[&way], Ending::Arrow),
+    }
+    // These two ways cross, so they have names.
+    let (name, center) = match phase.kind {
+        PhaseKind::Pull(_) if phase.progress != Failed => {
+            (texts::IMAGE, at(registry.x - 56.0, registry.y))
+        }
+        PhaseKind::Probe(_) => (texts::PROBE, at(pod.x + 36.0, way.0[2].y)),
+        _ => return,
+    };
+    if cue != Cue::Past && !layout.is_low() {
+        canvas.front.from(cue, &mut |svg| pill(svg, "now", center, name[canvas.lang]));
     }
 }
 
@@ -204,7 +228,7 @@ fn build(canvas: &mut Canvas<'_>, layout: &Layout, start: &PodStart, phase: &Pha
             canvas.back.shape("record faint dashed", HEXAGON, center, size);
             let svg = &mut canvas.front;
             let half = pod.w / count as f64 / 2.0;
-            match canvas.is_narrow && count <= 2 {
+            match layout.is_low() && count <= 2 {
                 true => {
                     let name = fitted(&container.name, half - size / 2.0);
                     svg.left("soft", center.x + size / 2.0 + 2.0, center.y + 8.0, &name);
@@ -242,7 +266,7 @@ fn build(canvas: &mut Canvas<'_>, layout: &Layout, start: &PodStart, phase: &Pha
             let status = fitted(status, layout.registry.x - layout.server.x - 70.0);
             let center = at(
                 layout.server.x + 40.0 + width_of(&status) / 2.0,
-                layout.server.y - if canvas.is_narrow { 9.0 } else { 20.0 },
+                layout.server.y - if layout.is_low() { 9.0 } else { 22.0 },
             );
             let shown = if has_passed { cue.end() } else { Cue::Past };
             canvas.front.from(shown, &mut |svg| {

@@ -1,7 +1,7 @@
 //! The node controller: heartbeats, silence, two countdowns, and a pod's record beside its cube.
 
 use orrery_i18n::close_up::nodes as texts;
-use orrery_i18n::{Lang, Message, map};
+use orrery_i18n::{Lang, Message, cluster, map};
 use orrery_view::beat::BeatKind;
 use orrery_view::close_up::{Heartbeats, Inside, Link, PodRecord, WatchedNode};
 use orrery_view::geometry::{Point, Rect};
@@ -10,11 +10,11 @@ use orrery_view::masters::PodMark;
 use orrery_view::pod::PodDisplayState;
 
 use crate::drawing::film::{Canvas, Cue, Ending};
+use crate::drawing::legend::{self, Traveller};
 use crate::drawing::shapes::{
-    Icon, at, chassis, cube, drum, hub, lane, program, record, room, sheet, verdict,
+    HEART, Icon, at, chassis, cube, drum, hub, lane, program, record, room, sheet, verdict,
 };
 use crate::drawing::svg::{Svg, fitted, width_of, wrapped};
-use crate::masters::marks::HEART;
 
 /// A kubelet that runs renews its Lease within this many seconds.
 const SILENCE_USUAL: u64 = 12;
@@ -34,7 +34,10 @@ pub(super) fn sentence(it: &Heartbeats) -> Message {
     }
 }
 
+const TRAVELLERS: [Traveller; 3] = [Traveller::Heartbeat, Traveller::Write, Traveller::WatchEvent];
+
 struct Layout {
+    plane: Rect,
     hub: Point,
     radius: f64,
     controller: Point,
@@ -44,21 +47,26 @@ struct Layout {
 
 impl Layout {
     fn new(canvas: &Canvas<'_>) -> Self {
-        let Canvas { w, h, is_narrow, .. } = *canvas;
-        let left = if is_narrow { 76.0 } else { 140.0 };
-        let bottom = h - 118.0;
-        let drum_width = if is_narrow { 190.0 } else { 220.0 };
-        let drum = Rect::new(w - drum_width - 10.0, 8.0, drum_width, bottom - 10.0);
-        let radius = if is_narrow { 24.0 } else { 44.0 };
-        let hub = match is_narrow {
-            true => at((left + drum.x) / 2.0 - 8.0, bottom - 34.0),
-            false => at(drum.x - 112.0, bottom - 56.0),
+        let Canvas { w, h, is_narrow, is_tall, .. } = *canvas;
+        // A tall picture has the countdowns above, and a legend below.
+        let (left, top, foot) = match (is_tall, is_narrow) {
+            (true, _) => (4.0, 80.0, h - 24.0),
+            (false, true) => (76.0, 2.0, h),
+            (false, false) => (140.0, 2.0, h),
         };
-        let controller = if is_narrow { at(hub.x, 26.0) } else { at(left + 64.0, 44.0) };
-        let width = (w - left - 6.0) / 2.0;
+        let plane = Rect::new(left, top, w - left - 4.0, foot - 116.0 - top);
+        let drum_width = if is_narrow { 190.0 } else { 210.0 };
+        let drum = Rect::new(w - drum_width - 10.0, top + 6.0, drum_width, plane.h - 10.0);
+        let radius = if is_narrow && !is_tall { 24.0 } else { 44.0 };
+        let hub = match is_narrow {
+            true => at((left + drum.x) / 2.0 - 8.0, plane.bottom() - radius - 12.0),
+            false => at(drum.x - 160.0, plane.bottom() - 58.0),
+        };
+        let controller = if is_narrow { at(hub.x, top + 24.0) } else { at(left + 56.0, 60.0) };
+        let width = (w - left - 1.0) / 2.0;
         let rooms =
-            [0.0, 1.0].map(|it| Rect::new(left + it * (width + 3.0), h - 92.0, width - 3.0, 88.0));
-        Self { hub, radius, controller, drum, rooms }
+            [0.0, 1.0].map(|it| Rect::new(left + it * width, foot - 92.0, width - 4.0, 88.0));
+        Self { plane, hub, radius, controller, drum, rooms }
     }
 
     fn kubelet(&self, node: usize) -> Point {
@@ -88,10 +96,20 @@ impl Layout {
         let y = if x == self.hub.x { y + 52.0 } else { y };
         lane(&[(x, y), (self.hub.x, y), (self.hub.x, self.hub.y - self.radius - 5.0)])
     }
+
+    /// Returns where the words of a write to etcd stand, if they have room.
+    fn message(&self, canvas: &Canvas<'_>) -> Option<Point> {
+        match canvas.is_narrow {
+            false => Some(at((self.hub.x + self.radius + self.drum.x) / 2.0, self.hub.y + 18.0)),
+            true => canvas.is_tall.then(|| at(self.hub.x + 52.0, self.hub.y - self.radius - 18.0)),
+        }
+    }
 }
 
 /// The beats of a film.
 struct Cues {
+    /// When the node controller begins to write.
+    acted: Cue,
     graces: Cue,
     marked: Cue,
     tolerates: Cue,
@@ -106,13 +124,8 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, it: &Heartbeats, before: Option<&Ins
         _ => None,
     };
     let layout = Layout::new(canvas);
-    let Canvas { w, lang, is_narrow, .. } = *canvas;
-    let left = layout.rooms[0].x;
-    canvas.back.rect(
-        "plane",
-        Rect::new(left, 2.0, w - left - 4.0, layout.drum.bottom() + 4.0),
-        16.0,
-    );
+    let Canvas { w, h, lang, is_narrow, is_tall, .. } = *canvas;
+    canvas.back.rect("plane", layout.plane, 16.0);
     drum(&mut canvas.back, "", layout.drum, 24.0);
     let links = (0..it.nodes.len()).map(|node| layout.uplink(node));
     for way in links.chain([layout.to_etcd(), layout.of_controller()]) {
@@ -129,7 +142,18 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, it: &Heartbeats, before: Option<&Ins
     hub(svg, layout.hub, layout.radius, map::API_SERVER[lang]);
     let Point { x, y } = layout.controller;
     program(svg, Icon::Program("controllers"), layout.controller, 17.0, false);
-    let width = if is_narrow { 72.0 } else { 120.0 };
+    svg.from(cues.acted, &mut |svg| {
+        program(svg, Icon::Program("controllers"), layout.controller, 17.0, true);
+    });
+    if is_tall {
+        legend::row(svg, &TRAVELLERS, at(16.0, h - 12.0), lang);
+    } else if !is_narrow {
+        svg.left("bold part large", layout.plane.x + 14.0, 18.0, cluster::CONTROL_PLANE[lang]);
+    }
+    if !is_narrow && h >= 290.0 {
+        legend::column(svg, &TRAVELLERS, at(20.0, h - 52.0), lang);
+    }
+    let width = if is_narrow && !is_tall { 72.0 } else { 120.0 };
     for (line, words) in wrapped(texts::CONTROLLER[lang], width, 2).iter().enumerate() {
         svg.centered("bold ink", x, y + 28.0 + line as f64 * 14.0, words);
     }
@@ -163,20 +187,23 @@ fn play(
         let cue = canvas.beat(1100.0);
         canvas.travel(cue, BeatKind::Heartbeat, &[&half(layout.uplink(0).0[0])], Ending::Open);
     }
+    // The latest of the writes that play, with its words.
+    let mut said: Option<(Cue, Traveller, &str)> = None;
     for (index, node) in it.nodes.iter().enumerate() {
         let is_new = before
             .and_then(|it| it.nodes.get(index))
             .is_none_or(|it| it.heartbeat != node.heartbeat);
         let beats = node.link == Link::Open && node.silence <= SILENCE_USUAL;
         if beats && is_new && !(is_marked || is_evicted || is_replaced) {
-            canvas.trip(BeatKind::Heartbeat, &[&layout.uplink(index), &to_etcd]);
+            let cue = canvas.trip(BeatKind::Heartbeat, &[&layout.uplink(index), &to_etcd]);
+            said = Some((cue, Traveller::Heartbeat, &node.name));
         }
     }
     // While time runs, a countdown needs no film.
     let has_waited = canvas.is_step && node.silence > SILENCE_USUAL;
     let write = |canvas: &mut Canvas<'_>, is_new: bool| {
         canvas.play_if(is_new);
-        canvas.trip(BeatKind::Write, &[&layout.of_controller(), &to_etcd]).end()
+        canvas.trip(BeatKind::Write, &[&layout.of_controller(), &to_etcd])
     };
     canvas.play_if(has_waited && was.is_some_and(|it| it.is_ready));
     let graces = canvas.beat(2000.0);
@@ -199,7 +226,24 @@ fn play(
         1 => Cue::Past,
         _ => canvas.trip(BeatKind::Watch, &[&layout.uplink(1).reversed()]),
     };
-    Cues { graces, marked, tolerates, evicted, parted: parted.end(), replaced }
+    let writes = [(marked, "NotReady"), (evicted, texts::EVICT[canvas.lang])];
+    let mut acted = Cue::Future;
+    for (cue, words) in writes.into_iter().filter(|it| it.0 != Cue::Past) {
+        said = Some((cue, Traveller::Write, words));
+        acted = if acted == Cue::Future { cue } else { acted };
+    }
+    if let (Some((cue, traveller, words)), Some(center)) = (said, layout.message(canvas)) {
+        canvas.front.from(cue, &mut |svg| traveller.say(svg, center, &fitted(words, 80.0)));
+    }
+    Cues {
+        acted,
+        graces,
+        marked: marked.end(),
+        tolerates,
+        evicted: evicted.end(),
+        parted: parted.end(),
+        replaced,
+    }
 }
 
 fn countdowns(canvas: &mut Canvas<'_>, it: &Heartbeats, before: Option<&Heartbeats>, cues: &Cues) {
@@ -210,28 +254,33 @@ fn countdowns(canvas: &mut Canvas<'_>, it: &Heartbeats, before: Option<&Heartbea
     let tone = if it.nodes[0].silence <= SILENCE_USUAL { "ok" } else { "now" };
     let label = texts::until_not_ready(it.grace).plain(canvas.lang);
     let seconds = [it.grace, before.map_or(it.grace, left), left(it)];
-    ring(canvas, (0.2, tone), seconds, &label, cues.graces);
+    ring(canvas, (0.0, tone), seconds, &label, cues.graces);
     let Some((total, left)) = it.toleration else { return };
     let label = texts::until_eviction(total).plain(canvas.lang);
     let first = before.and_then(|it| it.toleration).map_or(total, |it| it.1);
     let mut part = Svg::default();
     std::mem::swap(&mut part, &mut canvas.front);
-    ring(canvas, (0.64, "now"), [total, first, left], &label, cues.tolerates);
+    ring(canvas, (1.0, "now"), [total, first, left], &label, cues.tolerates);
     std::mem::swap(&mut part, &mut canvas.front);
     canvas.front.from(cues.marked, &mut |svg| svg.markup.push_str(&part.markup));
 }
 
-/// Draws a countdown at a share of the height. `seconds` has its whole, first and present value.
+/// Draws the first or the second countdown. `seconds` has its whole, first and present value.
 fn ring(
     canvas: &mut Canvas<'_>,
-    (share, tone): (f64, &str),
+    (place, tone): (f64, &str),
     seconds: [u64; 3],
     label: &str,
     cue: Cue,
 ) {
     let [total, first, left] = seconds;
-    let (x, radius) = if canvas.is_narrow { (37.0, 25.0) } else { (70.0, 32.0) };
-    let center = at(x, canvas.h * share - 8.0);
+    let Canvas { w, is_narrow, is_tall, .. } = *canvas;
+    let radius = if is_narrow && !is_tall { 25.0 } else { 31.0 };
+    let center = match (is_tall, is_narrow) {
+        (true, _) => at(44.0 + place * w / 2.0, 40.0),
+        (false, true) => at(37.0, 34.0 + place * 122.0),
+        (false, false) => at(70.0, 42.0 + place * 104.0),
+    };
     let part = |seconds: u64| seconds as f64 / total.max(1) as f64;
     let lang = canvas.lang;
     let svg = &mut canvas.front;
@@ -254,9 +303,18 @@ fn ring(
             svg.between(from, tick(index + 1), &mut |svg| figure(svg, shown));
         }
     }
-    svg.from(cue.end(), &mut |svg| figure(svg, left));
-    for (line, words) in wrapped(label, x * 2.0 - 4.0, 2).iter().enumerate() {
-        svg.centered("soft", x, center.y + radius + 16.0 + line as f64 * 14.0, words);
+    svg.from(cue.end(), &mut |svg| {
+        if left == 0 {
+            svg.arc("dial bad faded", center, radius, 0.0, 1.0);
+        }
+        figure(svg, left);
+    });
+    let (room, words_at) = match is_tall {
+        true => (100.0, at(center.x + radius + 58.0, center.y - 7.0)),
+        false => (center.x * 2.0 - 4.0, at(center.x, center.y + radius + 16.0)),
+    };
+    for (line, words) in wrapped(label, room, 3).iter().enumerate() {
+        svg.centered("soft", words_at.x, words_at.y + line as f64 * 14.0, words);
     }
 }
 
@@ -314,7 +372,7 @@ fn rows(
         let look =
             if pod.is_ready || pod.is_deleting { pod.mark.look } else { PodDisplayState::Waiting };
         record(svg, &PodMark { look, ..pod.mark.clone() }, at(row.x + 13.0, row.centre().y), 15.0);
-        line(svg, row, &pod.mark.name, pod_state(pod, lang));
+        line(svg, row, &format!("Pod {}", pod.mark.name), pod_state(pod, lang));
     };
     for (index, node) in it.nodes.iter().enumerate() {
         let changed = match (index, cues.evicted) {

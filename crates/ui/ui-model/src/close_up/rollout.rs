@@ -10,6 +10,7 @@ use orrery_view::order::{natural, sort_by, sort_by_key};
 use orrery_view::pod::{OwnerSlot, PodDisplayState};
 
 use crate::drawing::film::{Canvas, Cue, Ending};
+use crate::drawing::legend::Traveller;
 use crate::drawing::shapes::{
     CROSS, HEXAGON, Icon, at, chassis, cube, lane, pill, program, room, sheet,
 };
@@ -20,10 +21,10 @@ use crate::masters::marks::USER;
 const CHANGES_MAX: usize = 8;
 /// The most pods that a column of the chart draws one by one.
 const STACK_MAX: u32 = 7;
-/// The least distance between two pods on a node, and the least at which they have labels.
 const SERVICE_X: f64 = 92.0;
+/// The least distance between two pods on a node, and the least at which they have labels.
 const PITCH_MIN: f64 = 26.0;
-const PITCH_LABELED: f64 = 52.0;
+const PITCH_LABELED: f64 = 44.0;
 
 pub(super) fn sentence(it: &Rollout) -> Message {
     let name = &it.deployment.name;
@@ -51,6 +52,12 @@ fn slot(it: &Rollout, side: usize) -> OwnerSlot {
     it.sets[side].as_ref().map_or(0, |it| it.slot)
 }
 
+/// Returns whether a lesson's step shows the state before a rollout. Such a step is about the
+/// users that the pods serve, and not about how those first started.
+fn is_before_rollout(canvas: &Canvas<'_>, it: &Rollout) -> bool {
+    canvas.is_step && it.sets[0].is_none() && it.service.as_ref().is_some_and(|it| it.1)
+}
+
 pub(super) fn draw(canvas: &mut Canvas<'_>, it: &Rollout, before: Option<&Inside>) {
     let before = match before {
         Some(Inside::Deployment(before)) if before.deployment == it.deployment => Some(before),
@@ -60,17 +67,23 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, it: &Rollout, before: Option<&Inside
     let has_begun = it.sets[0].is_some() && before.is_none_or(|it| it.sets[0].is_none());
     let begun = if has_begun { canvas.beat(900.0) } else { Cue::Past };
     let fresh = it.history.iter().filter(|it| it.record > since);
-    let skipped = fresh.clone().count().saturating_sub(CHANGES_MAX);
+    let most = if is_before_rollout(canvas, it) { 0 } else { CHANGES_MAX };
+    let skipped = fresh.clone().count().saturating_sub(most);
     let changes = Changes(fresh.skip(skipped).map(|it| (it.record, canvas.beat(800.0))).collect());
-    let plane = Rect::new(6.0, 4.0, canvas.w - 12.0, canvas.h - 136.0);
+    canvas.limit_height(440.0);
+    // A tall picture has its legend below the nodes.
+    let foot = canvas.h - if canvas.is_tall { 24.0 } else { 0.0 };
+    let plane = Rect::new(6.0, 4.0, canvas.w - 12.0, foot - 136.0);
     canvas.back.rect("plane", plane, 16.0);
     let area = match canvas.is_narrow {
-        true => Rect::new(14.0, 58.0, canvas.w - 112.0, plane.bottom() - 64.0),
+        true if canvas.is_tall => Rect::new(14.0, 90.0, canvas.w - 112.0, plane.bottom() - 114.0),
+        true => Rect::new(14.0, 54.0, canvas.w - 112.0, plane.bottom() - 70.0),
         false => Rect::new(224.0, 18.0, canvas.w - 344.0, plane.h - 38.0),
     };
     sets(canvas, it, plane, &changes, begun);
     chart(canvas, it, area, &changes, begun);
-    nodes(canvas, it, plane.bottom() + 20.0, &changes);
+    nodes(canvas, it, [plane.bottom() + 20.0, foot], &changes);
+    legend(canvas, it);
 }
 
 fn sets(canvas: &mut Canvas<'_>, it: &Rollout, plane: Rect, changes: &Changes, begun: Cue) {
@@ -82,7 +95,7 @@ fn sets(canvas: &mut Canvas<'_>, it: &Rollout, plane: Rect, changes: &Changes, b
                 12.0 + place as f64 * (plane.w / 2.0 - 3.0),
                 10.0,
                 plane.w / 2.0 - 9.0,
-                40.0,
+                if canvas.is_tall { 64.0 } else { 40.0 },
             ),
             false => Rect::new(
                 18.0,
@@ -129,7 +142,7 @@ fn chart(canvas: &mut Canvas<'_>, it: &Rollout, area: Rect, changes: &Changes, b
     let (most, least) = it.band;
     let total = |it: &Census| it.ready.iter().chain(&it.unready).sum::<u32>();
     let highest = it.history.iter().map(total).max().unwrap_or(0).max(most).max(1);
-    let row = (area.h / f64::from(highest)).min(26.0);
+    let row = (area.h / f64::from(highest)).min(30.0);
     let level = |count: u32| area.bottom() - f64::from(count) * row;
     // A rollout changes each pod three times: the old one ends, the new one starts and is ready.
     let expected = it.history.len().max(3 * it.replicas.min(20) as usize + 1);
@@ -161,8 +174,10 @@ fn chart(canvas: &mut Canvas<'_>, it: &Rollout, area: Rect, changes: &Changes, b
     if area.bottom() - band.bottom() - gap > 14.0 {
         canvas.front.left("", x, area.bottom() + 1.0, texts::TIME[lang]);
     }
-    let last = it.history.len() - 1;
-    let shown = it.history.iter().enumerate().filter(|(at, _)| (last - at).is_multiple_of(stride));
+    let first = if is_before_rollout(canvas, it) { it.history.len() - 1 } else { 0 };
+    let history = &it.history[first..];
+    let last = history.len() - 1;
+    let shown = history.iter().enumerate().filter(|(at, _)| (last - at).is_multiple_of(stride));
     for (index, census) in shown {
         let x = area.x + ((index / stride) as f64 + 0.5) * pitch;
         let foot = at(x, area.bottom());
@@ -173,9 +188,10 @@ fn chart(canvas: &mut Canvas<'_>, it: &Rollout, area: Rect, changes: &Changes, b
                 pitch,
                 area.bottom() - level(highest) + 4.0,
             );
-            canvas
-                .back
-                .from(changes.cue(Some(census.record)), &mut |svg| svg.rect("glow", now, 4.0));
+            canvas.back.from(changes.cue(Some(census.record)), &mut |svg| {
+                svg.rect("glow", now, 4.0);
+                svg.centered("bold now", x, area.bottom() + 11.0, texts::NOW[lang]);
+            });
         }
         canvas.front.grow(changes.cue(Some(census.record)), foot, "1,0", &mut |svg| {
             column(svg, it, census, foot, (pitch, row), highest <= STACK_MAX);
@@ -237,8 +253,8 @@ fn placed(it: &Rollout, nodes_max: usize, pods_max: usize) -> (Vec<Vec<&RollingP
     (nodes, (total as usize).saturating_sub(drawn))
 }
 
-fn nodes(canvas: &mut Canvas<'_>, it: &Rollout, bus: f64, changes: &Changes) {
-    let Canvas { w, h, lang, is_narrow, .. } = *canvas;
+fn nodes(canvas: &mut Canvas<'_>, it: &Rollout, [bus, foot]: [f64; 2], changes: &Changes) {
+    let Canvas { w, lang, is_narrow, .. } = *canvas;
     let left = if is_narrow || it.service.is_none() { 6.0 } else { 140.0 };
     let nodes_max = if is_narrow { 2 } else { 3 };
     let pods_max = ((w - left) / nodes_max as f64 / PITCH_MIN) as usize;
@@ -248,7 +264,7 @@ fn nodes(canvas: &mut Canvas<'_>, it: &Rollout, bus: f64, changes: &Changes) {
     let sent = canvas.beat(if it.service.as_ref().is_some_and(|it| it.1) { 1400.0 } else { 0.0 });
     for (index, pods) in nodes.iter().enumerate() {
         let bounds =
-            Rect::new(left + index as f64 * width, bus + 14.0, width - 6.0, h - bus - 18.0);
+            Rect::new(left + index as f64 * width, bus + 14.0, width - 6.0, foot - bus - 18.0);
         room(&mut canvas.back, bounds);
         chassis(&mut canvas.front, "", bounds, &pods[0].node, "");
         let pitch = (bounds.w - 8.0) / pods.len().max(usual) as f64;
@@ -280,13 +296,26 @@ fn nodes(canvas: &mut Canvas<'_>, it: &Rollout, bus: f64, changes: &Changes) {
     if !is_narrow {
         svg.centered("bold ink", SERVICE_X, bus + 21.0, &fitted(service, 84.0));
         svg.centered("", 24.0, bus + 26.0, if *is_called { texts::USERS[lang] } else { "" });
-        for (row, (look, name)) in
-            [("filled", texts::READY), ("", texts::STARTING)].iter().enumerate()
-        {
-            let y = h - 40.0 + row as f64 * 20.0;
-            svg.shape(&format!("record cable {look}"), HEXAGON, at(18.0, y), 15.0);
-            svg.left("soft", 32.0, y, name[lang]);
-        }
+    }
+}
+
+/// Names the looks of pods, below the Service or else below the nodes.
+fn legend(canvas: &mut Canvas<'_>, it: &Rollout) {
+    let Canvas { h, lang, is_narrow, is_tall, .. } = *canvas;
+    let (start, step) = match is_tall {
+        true => (at(18.0, h - 12.0), at(126.0, 0.0)),
+        false if is_narrow || it.service.is_none() => return,
+        false => (at(18.0, h - 54.0), at(0.0, 19.0)),
+    };
+    let place = |index: f64| at(start.x + index * step.x, start.y + index * step.y);
+    let svg = &mut canvas.front;
+    for (index, look, name) in [(0.0, "filled", texts::READY_POD), (1.0, "", texts::STARTING_POD)] {
+        let center = place(index);
+        svg.shape(&format!("record cable {look}"), HEXAGON, center, 15.0);
+        svg.left("soft", center.x + 12.0, center.y, name[lang]);
+    }
+    if it.service.as_ref().is_some_and(|it| it.1) {
+        Traveller::Request.explain(svg, place(2.0), lang);
     }
 }
 
@@ -328,7 +357,5 @@ fn draw_pod(
         });
     });
     svg.from(ended, &mut |svg| svg.shape("icon faint", CROSS, center, size / 2.0));
-    if matches!(ended, Cue::At { .. }) {
-        svg.from(ended, &mut |svg| label(svg, "bold", texts::ENDED[lang]));
-    }
+    svg.from(ended, &mut |svg| label(svg, "", texts::ENDED[lang]));
 }

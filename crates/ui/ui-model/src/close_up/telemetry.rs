@@ -8,10 +8,14 @@ use orrery_view::geometry::{Point, Rect};
 use orrery_view::map::route::Lane;
 use orrery_view::masters::PodMark;
 use orrery_view::pod::PodDisplayState;
+use smol_str::SmolStr;
 
 use crate::drawing::film::{Canvas, Cue};
-use crate::drawing::shapes::{Icon, at, chassis, cube, drum, hub, lane, program, room, sheet};
-use crate::drawing::svg::fitted;
+use crate::drawing::legend::{self, Traveller};
+use crate::drawing::shapes::{
+    Icon, at, chassis, cube, drum, hub, lane, laptop, program, room, sheet,
+};
+use crate::drawing::svg::{fitted, width_of};
 
 /// The color of the system's pods.
 const SYSTEM: u8 = 7;
@@ -41,7 +45,7 @@ struct Layout {
 impl Layout {
     fn new(canvas: &Canvas<'_>) -> Self {
         let Canvas { w, h, is_narrow, .. } = *canvas;
-        let y = 62.0 + (h - 270.0) * 0.25;
+        let y = (78.0 + (h - 270.0) * 0.25).min(90.0);
         let room = Rect::new(6.0, h - 140.0, w - 12.0, 136.0);
         let x = if is_narrow { 108.0 } else { w * 0.3 };
         let kubelet = at(if is_narrow { 40.0 } else { x }, room.y + 56.0);
@@ -51,7 +55,7 @@ impl Layout {
         Self {
             kubectl: at(if is_narrow { 28.0 } else { 50.0 }, y),
             server: at(x, y),
-            radius: if is_narrow { 26.0 } else { 44.0 },
+            radius: if is_narrow || h < 300.0 { 26.0 } else { 44.0 },
             metrics: at(w * 0.6, y),
             room,
             kubelet,
@@ -86,20 +90,23 @@ impl Layout {
 }
 
 pub(super) fn draw(canvas: &mut Canvas<'_>, it: &Telemetry) {
+    canvas.limit_height(400.0);
     let layout = Layout::new(canvas);
     let Layout { kubectl, server, radius, metrics, .. } = layout;
-    let ask = lane(&[(kubectl.x + 17.0, server.y), (server.x - radius - 5.0, server.y)]);
-    let relay = layout.to_kubelet(at(server.x - 5.0, server.y + radius), -5.0);
+    let ask = lane(&[(kubectl.x + 24.0, server.y), (server.x - radius - 5.0, server.y)]);
+    let relay = layout.to_kubelet(at(server.x - 6.0, server.y + radius), -6.0);
     let pass = lane(&[(server.x + radius, server.y), (metrics.x - 24.0, server.y)]);
-    let scrape = layout.to_kubelet(at(metrics.x, metrics.y + 20.0), 5.0);
+    let scrape = layout.to_kubelet(at(metrics.x, metrics.y + 20.0), 6.0);
     let [read_log, read_usage] = [0, 1].map(|index| layout.to_sheet(index));
     let [print, work] = [0, 1].map(|index| layout.of_pod(index));
     room(&mut canvas.back, layout.room);
-    for way in [&ask, &relay, &read_log, &read_usage, &print, &work] {
+    for way in [&print, &work] {
         canvas.back.arrow("faint", way);
     }
-    for way in [&pass, &scrape].into_iter().filter(|_| it.has_metrics) {
-        canvas.back.arrow("faint", way);
+    // These carry a request one way, and its answer the other.
+    let of_metrics = [&pass, &scrape].into_iter().filter(|_| it.has_metrics);
+    for way in [&ask, &relay, &read_log, &read_usage].into_iter().chain(of_metrics) {
+        canvas.back.path("wire faint", &way.path());
     }
     let reading = it.reading.as_ref();
     let signal = reading.filter(|it| it.code < 400).map(|it| it.signal);
@@ -128,22 +135,40 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, it: &Telemetry) {
         let kind = if signal.is_some() { BeatKind::Reply } else { BeatKind::Timeout };
         answered = canvas.trip(kind, &back.iter().collect::<Vec<_>>()).end();
     }
-    let line = reading.filter(|it| !it.line.is_empty()).map(|it| texts::printed(&it.line));
-    let line = fitted(&line.map(|it| it.plain(canvas.lang)).unwrap_or_default(), canvas.w - 24.0);
-    canvas.front.from(answered, &mut |svg| svg.left("bold ok", 12.0, 11.0, &line));
+    let output = reading.map_or(&[][..], |it| it.output.as_slice());
+    terminal(canvas, output, answered);
     parts(canvas, &layout, it, kept);
+}
+
+/// Draws the last lines that kubectl has printed, above its laptop.
+fn terminal(canvas: &mut Canvas<'_>, output: &[SmolStr], cue: Cue) {
+    /// The width of a letter of a terminal's font, relative to that of the others.
+    const WIDER: f64 = 1.1;
+    let room = (canvas.w - 32.0).min(380.0) / WIDER;
+    let lines: Vec<String> = output.iter().map(|it| fitted(it, room)).collect();
+    let width = lines.iter().map(|it| width_of(it) * WIDER).fold(0.0, f64::max);
+    let bounds = Rect::new(8.0, 3.0, width + 16.0, 6.0 + 15.0 * lines.len() as f64);
+    canvas.front.from(if lines.is_empty() { Cue::Future } else { cue }, &mut |svg| {
+        svg.rect("chassis", bounds, 5.0);
+        for (index, line) in lines.iter().enumerate() {
+            svg.left("paper code", 16.0, 13.5 + 15.0 * index as f64, line);
+        }
+    });
 }
 
 fn parts(canvas: &mut Canvas<'_>, layout: &Layout, it: &Telemetry, kept: [Cue; 2]) {
     let Canvas { w, lang, .. } = *canvas;
     let svg = &mut canvas.front;
+    laptop(svg, layout.kubectl);
+    svg.centered("bold ink", layout.kubectl.x, layout.kubectl.y + 29.0, "kubectl");
+    let corner = at(w - 90.0, layout.room.y - 34.0);
+    if corner.y > layout.server.y + 48.0 {
+        legend::column(svg, &[Traveller::Request, Traveller::Reply], corner, lang);
+    }
     chassis(svg, "", layout.room, &it.node, "");
     hub(svg, layout.server, layout.radius, map::API_SERVER[lang]);
-    let programs = [
-        (layout.kubectl, "kubectl", "kubectl"),
-        (layout.kubelet, "kubelet", "kubelet"),
-        (layout.runtime, "runtime", texts::RUNTIME[lang]),
-    ];
+    let programs =
+        [(layout.kubelet, "kubelet", "kubelet"), (layout.runtime, "runtime", texts::RUNTIME[lang])];
     for (center, symbol, name) in programs {
         program(svg, Icon::Program(symbol), center, 16.0, false);
         svg.centered("bold soft", center.x, center.y + 27.0, name);

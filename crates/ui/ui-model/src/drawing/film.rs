@@ -22,6 +22,8 @@ const LARGEST: (f64, f64) = (860.0, 400.0);
 const SMALLEST: (f64, f64) = (360.0, 270.0);
 const SCALES: (f64, f64) = (0.6, 1.6);
 const NARROW: f64 = 600.0;
+/// The height from which a narrow picture stacks its parts, and the most that it takes.
+const TALL: (f64, f64) = (440.0, 500.0);
 /// The milliseconds that a film takes at least, at most in a lesson's step, and at most otherwise.
 const MILLIS_MIN: f64 = 1800.0;
 const STEP_MILLIS_MAX: f64 = 5500.0;
@@ -87,6 +89,8 @@ pub(crate) struct Canvas<'a> {
     pub w: f64,
     pub h: f64,
     pub is_narrow: bool,
+    /// Whether it is narrow, and high enough to stack its parts.
+    pub is_tall: bool,
     pub lang: Lang,
     pub is_step: bool,
     pub back: Svg,
@@ -110,12 +114,14 @@ pub(crate) fn shoot(screen: Screen<'_>, draw: &dyn Fn(&mut Canvas<'_>)) -> Film 
     let grown = (width / USUAL.0).min(height / USUAL.1).max(1.0);
     let scale = grown.min(width / SMALLEST.0).min(height / SMALLEST.1).clamp(SCALES.0, SCALES.1);
     let w = (width / scale).clamp(SMALLEST.0, LARGEST.0).floor();
-    let h = (height / scale).clamp(SMALLEST.1, LARGEST.1).floor();
+    let is_narrow = w < NARROW;
+    let h = (height / scale).clamp(SMALLEST.1, if is_narrow { TALL.1 } else { LARGEST.1 }).floor();
     let take = |pace: f64| {
         let mut canvas = Canvas {
             w,
             h,
-            is_narrow: w < NARROW,
+            is_narrow,
+            is_tall: is_narrow && h >= TALL.0,
             lang: screen.lang,
             is_step: screen.is_step,
             back: Svg::default(),
@@ -137,11 +143,16 @@ pub(crate) fn shoot(screen: Screen<'_>, draw: &dyn Fn(&mut Canvas<'_>)) -> Film 
     if canvas.clock > 0.0 && wanted != canvas.clock {
         canvas = take(wanted / canvas.clock);
     }
-    let Canvas { back, front, trails, spots, clock: millis, .. } = canvas;
+    let Canvas { h, back, front, trails, spots, clock: millis, .. } = canvas;
     Film { size: (w, h), scale, back: back.markup, front: front.markup, trails, spots, millis }
 }
 
 impl Canvas<'_> {
+    /// Leaves out the height that a picture has no use for. Call it before any drawing.
+    pub(crate) fn limit_height(&mut self, height: f64) {
+        self.h = self.h.min(height);
+    }
+
     /// Begins a stage. A picture's stages must be entered in their order.
     pub(crate) fn enter(&mut self, stage: &str) {
         self.tense = match self.tense {
@@ -180,7 +191,7 @@ impl Canvas<'_> {
             Cue::Past if self.keeps_trails => (0, None),
             _ => return,
         };
-        let way = Lane(legs.iter().flat_map(|it| it.0.iter().copied()).collect());
+        let way = joined(legs);
         let pointed = legs.len() - usize::from(ending != Ending::Arrow);
         self.trails.push(Trail {
             kind,
@@ -197,6 +208,24 @@ impl Canvas<'_> {
             source: None,
         });
     }
+}
+
+/// Joins stretches into one way. Between two it runs straight on a little, so that its bends lie
+/// beneath the program that it passes.
+fn joined(legs: &[&Lane]) -> Lane {
+    const OVERSHOOT: f64 = 14.0;
+    let beyond = |from: Point, to: Point| {
+        let share = OVERSHOOT / Lane(vec![from, to]).length().max(1.0);
+        Point::new(to.x + (to.x - from.x) * share, to.y + (to.y - from.y) * share)
+    };
+    let mut points: Vec<Point> = Vec::new();
+    for leg in legs {
+        if let ([.., from, to], [start, next, ..]) = (points.as_slice(), leg.0.as_slice()) {
+            points.extend([beyond(*from, *to), beyond(*next, *start)]);
+        }
+        points.extend(&leg.0);
+    }
+    Lane(points)
 }
 
 /// How a trail ends.

@@ -12,6 +12,7 @@ use super::svg::{Svg, fitted, width_of};
 pub(crate) const CHECK: &str = "M5 12.500l5 5 9-10";
 pub(crate) const CROSS: &str = "M6 6l12 12M18 6L6 18";
 pub(crate) const HEXAGON: &str = "M12 0l10.400 6v12L12 24 1.600 18V6z";
+pub(crate) const HEART: &str = "M12 21C6 16 2.500 12.500 2.500 8.500a5 5 0 0 1 9.500-2 5 5 0 0 1 9.500 2c0 4-3.500 7.500-9.500 12.500z";
 const CUBE: [&str; 3] = [HEXAGON, "M1.600 6L12 12l10.400-6L12 0z", "M12 24V12l10.400-6v12z"];
 /// The height of a machine's chassis.
 pub(crate) const CHASSIS: f64 = 24.0;
@@ -103,6 +104,13 @@ pub(crate) fn program(svg: &mut Svg, icon: Icon, center: Point, radius: f64, is_
         Icon::Program(name) => svg.glyph(look, name, center, radius * 1.1),
         Icon::Path(path) => svg.shape(look, path, center, radius * 1.1),
     }
+}
+
+/// Draws the user's laptop around the middle of its screen.
+pub(crate) fn laptop(svg: &mut Svg, Point { x, y }: Point) {
+    svg.rect("chassis", Rect::new(x - 19.0, y - 13.0, 38.0, 25.0), 4.0);
+    svg.glyph("icon paper", "kubectl", at(x - 5.0, y), 17.0);
+    svg.rect("solid faint", Rect::new(x - 23.0, y + 14.0, 46.0, 4.0), 2.0);
 }
 
 /// Draws the API server. A small one has no room for its name.

@@ -8,6 +8,7 @@ use orrery_view::masters::{Cable, Health};
 use orrery_view::subject::Location;
 
 use super::{Canvas, marks};
+use crate::drawing::shapes::laptop;
 use crate::drawing::svg::{Anchor, width_of};
 
 /// The size of a plug, and the most characters of its name.
@@ -30,9 +31,7 @@ impl Canvas<'_> {
             self.back.arrow("cable", &layout.cable(plane, 0, idle));
         }
         let Point { x, y } = layout.kubectl;
-        self.front.rect("chassis", Rect::new(x - 19.0, y - 13.0, 38.0, 25.0), 4.0);
-        self.front.glyph("icon paper", "kubectl", Point::new(x - 5.0, y), 17.0);
-        self.front.rect("solid faint", Rect::new(x - 23.0, y + 14.0, 46.0, 4.0), 2.0);
+        laptop(&mut self.front, layout.kubectl);
         self.front.centered("bold ink large", x, y + 28.0, "kubectl");
     }
 

@@ -58,7 +58,7 @@ impl Canvas<'_> {
                 (texts::NOT_COMMITTED, sheet.bottom(), "now")
             }
             Some(EntryState::Durable) => (texts::ON_DISK, sheet.bottom(), "now"),
-            Some(EntryState::Applied) if log.later.is_empty() => (texts::APPLIED, line, "soft"),
+            Some(EntryState::Applied) if log.is_caught_up => (texts::APPLIED, line, "soft"),
             Some(_) => (texts::COMMITTED, line, "soft"),
         };
         let fits = width_of(note[lang]) < drum.w - 2.0;

@@ -177,6 +177,8 @@ impl Canvas<'_> {
         );
         let seat = machine.seats[program];
         match plane.leases[program].filter(|it| it.holder == at) {
+            // A Lease has no part in an entry's way.
+            _ if self.view.entry.is_some() => {}
             Some(lease) => {
                 marks::token(&mut self.front, seat, lease);
                 let (name, tone) = match lease.left {
@@ -184,7 +186,7 @@ impl Canvas<'_> {
                     Some(left) => (texts::seconds_left(left.into()).plain(lang), "lease bold"),
                     None => ("Lease".to_owned(), "lease bold"),
                 };
-                let is_named = layout.detail == Detail::Full && self.view.entry.is_none();
+                let is_named = layout.detail == Detail::Full;
                 self.front.centered(tone, x, seat.y - 8.0, if is_named { &name } else { "" });
             }
             None if state == Program::Waiting => {

@@ -4,11 +4,10 @@ use orrery_view::geometry::{Point, Rect};
 use orrery_view::masters::layout::disc;
 use orrery_view::masters::{Lease, Quorum};
 
-pub(super) use crate::drawing::shapes::{CHECK, CROSS, drum, sheet, sign};
+pub(super) use crate::drawing::shapes::{CHECK, CROSS, HEART, drum, sheet, sign};
 use crate::drawing::svg::Svg;
 
 /// Paths in a square of 24 units.
-pub const HEART: &str = "M12 21C6 16 2.500 12.500 2.500 8.500a5 5 0 0 1 9.500-2 5 5 0 0 1 9.500 2c0 4-3.500 7.500-9.500 12.500z";
 pub const KEY: &str =
     "M2 12a4.500 4.500 0 1 0 9 0 4.500 4.500 0 1 0-9 0M11 12h11v4.500M17 12v3.500";
 pub const CROWN: &str = "M4 19L2 6l6 4.500L12 3l4 7.500L22 6l-2 13z";

@@ -90,7 +90,8 @@ impl Canvas<'_> {
             false => (Anchor::Middle, Point::new(center.x, center.y + 14.0)),
         };
         self.front.text(&format!("bold large {tone}"), anchor, at, verdict[lang]);
-        let needs = texts::needs(quorum.needed()).plain(lang);
+        let needs = if self.view.entry.is_some() { texts::needs_copies } else { texts::needs };
+        let needs = needs(quorum.needed()).plain(lang);
         self.front.text("", anchor, Point::new(at.x, at.y + 17.0), &needs);
         if self.view.entry.is_some() && center.y > 70.0 {
             self.front.centered(

@@ -157,8 +157,12 @@ impl Canvas<'_> {
         };
         self.front.oval(&format!("bead {tone}"), disc(center, 15.0));
         self.front.shape(&format!("icon {tone}"), marks::USER, center, 17.0);
-        self.front.centered("bold ink large", center.x, center.y + 25.0, texts::USERS[lang]);
-        self.front.centered(ink, center.x, center.y + 41.0, &note);
+        // Below kubectl in a low picture, there is room for the note alone.
+        let is_named = self.layout.road - center.y > 30.0;
+        if is_named {
+            self.front.centered("bold ink large", center.x, center.y + 25.0, texts::USERS[lang]);
+        }
+        self.front.centered(ink, center.x, center.y + if is_named { 41.0 } else { 24.0 }, &note);
     }
 
     /// Draws the pods that have no node, where the plane has room.

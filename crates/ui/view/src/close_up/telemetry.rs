@@ -19,8 +19,8 @@ pub struct Telemetry {
 pub struct Reading {
     pub signal: Signal,
     pub code: u16,
-    /// The last line that kubectl printed, if that was the latest command.
-    pub line: SmolStr,
+    /// Up to two of the lines that kubectl printed, if that was the latest command.
+    pub output: Vec<SmolStr>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]

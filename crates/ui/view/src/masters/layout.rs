@@ -17,6 +17,10 @@ const SCALE_MAX: f64 = 1.5;
 /// What a narrow picture needs above the masters, and for its legend.
 const NARROW_HEAD: f64 = 44.0;
 const NARROW_LEGEND: f64 = 22.0;
+/// The least height of a narrow picture's workers, beside which kubectl stands above the users.
+const NARROW_ROOM: f64 = 56.0;
+/// The least height of a drum that shows a log.
+const LOG_MIN: f64 = 112.0;
 
 /// The bands of the picture, from the top.
 #[derive(Clone, Copy)]
@@ -123,6 +127,16 @@ impl Bands {
         Self(std::array::from_fn(|at| low[at] + (high[at] - low[at]) * share.clamp(0.0, 1.0)))
     }
 
+    fn for_contents(height: f64, contents: Contents, is_narrow: bool) -> Self {
+        let mut bands = Self::of(height);
+        if contents.has_logs {
+            bands.make_room_for_logs(is_narrow);
+        } else if is_narrow {
+            bands.0[Band::Room as usize] = bands.height(Band::Room).max(NARROW_ROOM);
+        }
+        bands
+    }
+
     /// Gives the workers' bands to the drums.
     fn make_room_for_logs(&mut self, is_narrow: bool) {
         let mut freed = 0.0;
@@ -132,7 +146,7 @@ impl Bands {
         for (band, height) in smaller.into_iter().chain(gone) {
             freed += std::mem::replace(&mut self.0[band as usize], height) - height;
         }
-        self.0[Band::Drum as usize] += freed;
+        self.0[Band::Drum as usize] = (self.height(Band::Drum) + freed).max(LOG_MIN);
     }
 
     const fn height(&self, band: Band) -> f64 {
@@ -167,12 +181,14 @@ impl Layout {
         let masters = contents.masters.max(1) as f64;
         let width = (width / scale).max(gutter + margin + 6.0 + masters * (MASTER_MIN + 6.0));
         let (head, legend) = if is_narrow { (NARROW_HEAD, NARROW_LEGEND) } else { (0.0, 0.0) };
-        let mut bands = Bands::of(height / scale - head - legend - 2.0);
+        let room = height / scale - head - legend - 2.0;
+        let mut bands = Bands::for_contents(room, contents, is_narrow);
+        // Where a band needs more than its share, the others take their least.
+        if bands.0.iter().sum::<f64>() > room + 0.5 {
+            bands = Bands::for_contents(0.0, contents, is_narrow);
+        }
         let is_tall = bands.height(Band::Hub) >= 66.0;
         bands.0[Band::Head as usize] += head;
-        if contents.has_logs {
-            bands.make_room_for_logs(is_narrow);
-        }
         let plane = bands.span(gutter, width - gutter - margin, Band::Head, Band::Aisle);
         let pitch = (plane.w - 6.0) / masters;
         let detail = match pitch {
@@ -193,6 +209,7 @@ impl Layout {
         let row = bands.span(gutter.max(84.0), 0.0, Band::Room, Band::Road);
         let row = Rect { w: plane.right() - row.x, ..row };
         let bottom = bands.top(Band::Road) + bands.height(Band::Road);
+        let is_cramped = is_narrow && bottom - row.y < 122.0;
         Self {
             bounds: Rect::new(0.0, 0.0, width, bottom + legend),
             scale,
@@ -211,7 +228,7 @@ impl Layout {
                 false => (Point::new(50.0, 42.0), 29.0),
             },
             places: if contents.has_logs { Vec::new() } else { places(row, &bands, contents) },
-            users: Point::new(40.0, bottom - if is_narrow { 42.0 } else { 50.0 }),
+            users: Point::new(40.0, bottom - if is_cramped { 28.0 } else { 50.0 }),
             road: bottom - bands.height(Band::Road) * 0.45,
         }
     }
@@ -281,9 +298,9 @@ mod tests {
 
     #[test]
     fn the_picture_fits_and_a_masters_parts_stay_in_its_room() {
-        let sizes =
-            [(966.0, 492.0), (966.0, 380.0), (1040.0, 742.0), (700.0, 300.0), (390.0, 500.0)];
-        for (size, masters) in sizes.into_iter().flat_map(|size| [(size, 3), (size, 5)]) {
+        let wide = [(966.0, 492.0), (966.0, 380.0), (1040.0, 742.0), (700.0, 300.0)];
+        let sizes = wide.into_iter().chain([(390.0, 500.0), (390.0, 400.0), (390.0, 310.0)]);
+        for (size, masters) in sizes.flat_map(|size| [(size, 3), (size, 5)]) {
             for has_logs in [false, true] {
                 let layout = Layout::new(size, Contents { masters, workers: 20, has_logs });
                 assert!(layout.bounds.w * layout.scale <= size.0 + 0.5, "{size:?} {masters}");

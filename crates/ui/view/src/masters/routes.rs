@@ -31,7 +31,7 @@ impl Layout {
                 Point::new(to_x - reach - side * 6.0, y),
             ]);
         }
-        let room = (start.y - self.plane.y - 12.0).min(40.0);
+        let room = (start.y - self.plane.y - 12.0).min(if self.is_narrow { 28.0 } else { 40.0 });
         let rise = room * (far as f64 + 1.0) / self.machines.len() as f64;
         let shoulder = side * (start.w / 2.0 - 8.0);
         let [from_x, to_x] = [from_x + shoulder, to_x - shoulder];
@@ -83,7 +83,9 @@ impl Layout {
         let chassis = self.machines[0].chassis;
         let lane = match self.balancer {
             Some(it) if !cable.is_direct => {
-                it.y + 4.0 + (it.h - 4.0) * (client as f64 + 0.7) / (clients as f64 + 0.6)
+                // The lanes keep clear of the name on the lower edge, if there is room for that.
+                let span = (it.h - 14.0).max(20.0);
+                it.y + 4.0 + span * (client as f64 + 0.7) / (clients as f64 + 0.6)
             }
             _ => chassis.bottom() + 5.0,
         };
@@ -181,8 +183,10 @@ impl Layout {
             Location::Balancer => {
                 let mark = self.health_mark(there)?;
                 let Machine { hub, chassis, .. } = self.machines[there];
-                let inlet = Point::new(mark.x.min(hub.right() - 6.0), hub.bottom() + 2.0);
-                return Some(Lane(vec![mark, Point::new(mark.x, chassis.centre().y), inlet]));
+                let x = mark.x.min(hub.right() - 4.0);
+                // The bend lies behind the chassis.
+                let bend = [mark.x, x].map(|x| Point::new(x, chassis.centre().y));
+                return Some(Lane(vec![mark, bend[0], bend[1], Point::new(x, hub.bottom())]));
             }
         };
         let Some(here) = plane.index_of(host) else {

@@ -10,6 +10,7 @@ use crate::subject::{Location, Part};
 
 /// The shares of a way at which its label may stand, the best first, and its offsets from there.
 const ALONG: [f64; 7] = [0.5, 0.35, 0.65, 0.2, 0.8, 0.05, 0.95];
+const TOWARDS_END: [f64; 7] = [0.95, 0.9, 0.85, 0.8, 0.75, 0.7, 0.65];
 const ASIDE: [f64; 5] = [0.0, -20.0, 20.0, -36.0, 36.0];
 
 /// Returns what to draw. No label covers one of the `obstacles`.
@@ -26,6 +27,8 @@ pub fn draw(
     let mut trails: Vec<Trail> = Vec::new();
     let mut latest: Option<(&Beat, Lane)> = None;
     for (beat, is_running) in beats {
+        // A health check leaves its mark on the load balancer, and needs no trail for that.
+        trails.retain(|it| it.kind != BeatKind::Check || beat.kind == BeatKind::Check);
         for (at, legs) in ways(beat, plane, layout).into_iter().enumerate() {
             let way = Lane(legs.iter().flat_map(|it| it.0.clone()).collect());
             // An answer takes the place of its question.
@@ -37,8 +40,11 @@ pub fn draw(
     let mut placer = Placer::new(layout.bounds, obstacles);
     if let Some((beat, way)) = latest.filter(|(beat, _)| !beat.label[lang].is_empty()) {
         let places = |width: f64| {
+            // Halfway, a failure would seem to be that of whichever master is there.
+            let is_failure = matches!(beat.kind, BeatKind::Stuck | BeatKind::Timeout);
+            let shares = if is_failure { TOWARDS_END } else { ALONG };
             let on_way =
-                |dy: f64| ALONG.map(|share| way.at(share)).map(|it| Point::new(it.x, it.y + dy));
+                |dy: f64| shares.map(|share| way.at(share)).map(|it| Point::new(it.x, it.y + dy));
             let beside = [1.0, -1.0].into_iter().flat_map(|side| {
                 on_way(0.0).map(|it| Point::new(it.x + side * (width / 2.0 + 14.0), it.y))
             });

@@ -12,7 +12,9 @@ use crate::subject::MessageId;
 
 /// The milliseconds in which a message travels half of its way.
 const TRIP: u64 = 700;
-/// What a member's crown and its labels need above and below it, and its tag beside it.
+/// The height of a disc's crown, or of the share of its timer.
+const CREST: f64 = 18.0;
+/// What a member's timer and its labels need above and below it.
 const ABOVE: f64 = 4.0;
 const BELOW: f64 = 30.0;
 
@@ -32,9 +34,14 @@ pub fn resting_places(
 ) -> Vec<Resting> {
     let (w, h) = layout.member;
     let (below, height) = if layout.is_compact { (BELOW / 2.0, 17.0) } else { (BELOW, 22.0) };
-    let member =
-        |seat: &Point| Rect::new(seat.x - w / 2.0, seat.y - h / 2.0 - ABOVE, w, h + ABOVE + below);
-    let mut taken: Vec<Rect> = layout.seats.iter().map(member).collect();
+    let member = |(at, seat): (usize, &Point)| {
+        // The top one of three has its tag beside it, and only a partition's label below.
+        let below = if at == 0 && layout.seats.len() == 3 { below.min(14.0) } else { below };
+        Rect::new(seat.x - w / 2.0, seat.y - h / 2.0 - ABOVE, w, h + ABOVE + below)
+    };
+    let mut taken: Vec<Rect> = layout.seats.iter().enumerate().map(member).collect();
+    let crest = |seat: &Point| Rect::new(seat.x - 14.0, seat.y - h / 2.0 - CREST, 28.0, CREST);
+    taken.extend(layout.seats.iter().filter(|_| !layout.is_compact).map(crest));
     let mut rest = |message: &RaftMessage| {
         let follows = |other: &&RaftMessage| {
             let is_later = matches!(other.id, MessageId::UnderWay(_))
@@ -48,7 +55,7 @@ pub fn resting_places(
         }
         let width = width(message);
         let boxed = |at: Point| Rect::new(at.x - width / 2.0, at.y - height / 2.0, width, height);
-        let others = [0.7, 0.3, 0.9, 0.1].map(|share| layout.message(route, share));
+        let others = [0.7, 0.3, 0.5, 0.9, 0.1].map(|share| layout.message(route, share));
         // Between two close members, a name has room only beside the way.
         let clear = (h + height) / 2.0 + 1.0;
         let beside = [height, -height, clear + below, -clear - ABOVE]
@@ -103,8 +110,8 @@ pub fn message_trails(
 fn half_trail(message: &RaftMessage, way: &Lane, part: usize, millis: u64) -> Trail {
     let (MessageId::UnderWay(number) | MessageId::Arrived(number)) = message.id;
     Trail {
-        kind: kind(message),
-        key: (number, part, kind(message).slug(), true),
+        kind: beat_kind(message),
+        key: (number, part, beat_kind(message).slug(), true),
         line: way.path(),
         arrowheads: if part == 1 { way.arrowhead() } else { String::new() },
         way: way.path(),
@@ -118,7 +125,8 @@ fn half_trail(message: &RaftMessage, way: &Lane, part: usize, millis: u64) -> Tr
     }
 }
 
-fn kind(message: &RaftMessage) -> BeatKind {
+/// Returns the kind of beat that a message travels as.
+pub fn beat_kind(message: &RaftMessage) -> BeatKind {
     match (message.kind, message.is_response) {
         (FlightKind::Vote, false) => BeatKind::Vote,
         (FlightKind::Vote, true) => BeatKind::Ballot,

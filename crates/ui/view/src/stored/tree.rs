@@ -225,9 +225,17 @@ fn draw_down(
     let count = workload.pods().len();
     if count > 0 {
         let top = descend(sheet).y;
+        let records = Records::of(&[workload], workload.room_for_pods());
+        if count == 1 && workload.room_for_pods() == 1 {
+            // The record's hexagon stands below the arrow, and its name beside it.
+            let x = area.middle() - 13.0;
+            let line = Rect::new(x, top, area.right() - x, area.bottom() - top);
+            records.draw(cx, workload, Rect { h: line.h.min(2.0 * LINE), ..line }, out);
+            return;
+        }
         let height = (area.bottom() - top).min(if count > 6 { f64::MAX } else { ROW });
         let w = area.w.min(workload.room_for_pods().max(count) as f64 * height.min(ROW));
         let grid = Rect::new((area.middle() - w / 2.0).floor(), top, w, height);
-        Records::of(&[workload], workload.room_for_pods()).draw_grid(cx, workload, grid, out);
+        records.draw_grid(cx, workload, grid, out);
     }
 }

@@ -48,9 +48,8 @@ pub(super) fn play(canvas: &mut Canvas<'_>, layout: &Layout<'_>, view: &NetworkV
     for way in back.iter().filter(|_| !has_failed) {
         cue = canvas.trip(kind, &[way]);
     }
-    canvas
-        .front
-        .from(cue.end(), &mut |svg| verdict(svg, is_good, at(origin.x + 21.0, origin.y + 9.0)));
+    let badge = at((origin.x - 20.0).max(10.0), origin.y - 18.0);
+    canvas.front.from(cue.end(), &mut |svg| verdict(svg, is_good, badge));
     matched
 }
 
@@ -146,7 +145,7 @@ fn addresses(
     let first = sent.first().filter(|_| !dialed.is_empty() && journey.entry != Entry::Ingress);
     if let Some(way) = first {
         let center = match journey.entry {
-            Entry::Pod => at(way.0[0].x + 14.0, way.at(1.0).y + 14.0),
+            Entry::Pod => at(way.0[0].x + 14.0, way.at(1.0).y + 22.0),
             Entry::Balancer if canvas.is_narrow => at(half, layout.edge),
             _ => at(layout.user.x + 18.0 + half, layout.user.y - 12.0),
         };
@@ -160,6 +159,12 @@ fn addresses(
     let Some(way) = forwarded.first().filter(|_| !rewritten.is_empty() && !is_repeated) else {
         return;
     };
+    // A packet that is addressed to a pod keeps its source too, which is the point of its picture.
+    let source = layout.place(&journey.client).filter(|_| layout.is_direct);
+    let rewritten = &match source {
+        Some(client) => format!("{} → {rewritten}", client.pod.pod.ip),
+        None => rewritten.to_owned(),
+    };
     let center = inside(at(way.at(0.5).x, way.0[1].y), rewritten);
     let start = at(way.0[0].x - center.x, way.0[0].y - center.y);
     canvas.front.from(passed, &mut |svg| {
@@ -172,15 +177,35 @@ fn addresses(
 fn look_up(canvas: &mut Canvas<'_>, layout: &Layout<'_>, journey: &Journey, from: Point) {
     let (Some((name, address)), Some(dns)) = (&journey.lookup, layout.dns) else { return };
     let question = format!("{}?", fitted(name, 80.0));
-    // In a narrow picture, CoreDNS is above the nodes.
-    let is_beside = dns.y == from.y;
-    let (way, asked, told) = match is_beside {
-        true => {
-            let way = lane(&[(from.x - 18.0, from.y - 5.0), (dns.x + 22.0, from.y - 5.0)]);
-            (way, at(dns.x + 22.0, dns.y - 30.0), at(dns.x + 22.0, dns.y + 48.0))
+    let wall = layout.pod(&journey.client).map_or(from.x, |it| it.0.room.x);
+    let (way, asked, told) = match (canvas.is_narrow, dns.y > from.y) {
+        // Beside the nodes. From any but the first pod, the way leads over the others.
+        (false, _) => {
+            let is_first = from.x - dns.x < 190.0;
+            let y = if is_first { dns.y - 4.0 } else { layout.bus + 16.0 };
+            let [start, end] = [from.x - 26.0, dns.x + 78.0];
+            let points = [
+                (from.x - 18.0, from.y - 4.0),
+                (start, from.y - 4.0),
+                (start, y),
+                (end, y),
+                (end, dns.y - 4.0),
+                (dns.x + 22.0, dns.y - 4.0),
+            ];
+            (lane(&points), at(dns.x + 26.0, dns.y - 51.0), at(dns.x + 26.0, dns.y + 30.0))
         }
-        false => {
-            let x = layout.pod(&journey.client).map_or(from.x, |it| it.0.room.x) + 1.0;
+        // Below the nodes.
+        (true, true) => {
+            let x = wall + 8.0;
+            let y = dns.y - 28.0;
+            let mut points = vec![(from.x - 18.0, from.y), (x, from.y)];
+            points.extend(if x < dns.x { vec![] } else { vec![(x, y), (12.0, y)] });
+            points.extend([(12.0, dns.y - 4.0), (dns.x - 22.0, dns.y - 4.0)]);
+            (lane(&points), at(dns.x + 76.0, dns.y - 10.0), at(dns.x + 76.0, dns.y + 14.0))
+        }
+        // Above them.
+        (true, false) => {
+            let x = wall + 1.0;
             let y = layout.edge + 5.0;
             let turn = dns.x - 40.0;
             let points = [

@@ -11,9 +11,16 @@ use crate::drawing::shapes::{at, lane};
 /// The least widths of a node and of a pod.
 const NODE_MIN: f64 = 164.0;
 const POD_MIN: f64 = 72.0;
+/// The width from which a pod has its name beside it.
+const POD_WIDE: f64 = 124.0;
+/// The height of the band below a tall picture's nodes, for CoreDNS and the Service.
+const FOOTER: f64 = 88.0;
 
 pub(super) struct Layout<'a> {
+    pub height: f64,
     pub nodes: Vec<Node<'a>>,
+    /// Whether pods stand on the floor with their names beside them, and not above their names.
+    pub is_roomy: bool,
     /// The numbers of nodes and of pods that have no place.
     pub left_out: (usize, usize),
     /// The line between the outside and the nodes, and the one on which requests cross the nodes.
@@ -22,6 +29,8 @@ pub(super) struct Layout<'a> {
     pub user: Point,
     pub balancer: Point,
     pub dns: Option<Point>,
+    /// Where the Service's addresses begin, if they are asked for and have room.
+    pub sheet: Option<Point>,
     /// Whether the request is addressed to a pod, so that routes matter in place of rules.
     pub is_direct: bool,
 }
@@ -47,14 +56,17 @@ pub(super) struct Place<'a> {
 
 impl<'a> Layout<'a> {
     pub(super) fn new(canvas: &Canvas<'_>, view: &'a NetworkView, has_sheet: bool) -> Self {
-        let Canvas { w, h, is_narrow, .. } = *canvas;
+        let Canvas { w, is_narrow, is_tall, .. } = *canvas;
+        let has_sheet = has_sheet && view.service.is_some();
         let journey = view.journey.as_ref();
         let has_lookup = journey.is_some_and(|it| it.lookup.is_some());
         let left = match is_narrow {
-            false if has_sheet && view.service.is_some() => 124.0,
+            false if has_sheet => 124.0,
             false if has_lookup => 104.0,
             _ => 4.0,
         };
+        let has_footer = is_tall && (has_sheet || has_lookup);
+        let h = (canvas.h - if has_footer { FOOTER } else { 0.0 }).min(420.0);
         let is_touched = |it: &GridPod| {
             journey.is_some_and(|own| own.client == it.pod.name || own.target == it.pod.name)
         };
@@ -80,6 +92,9 @@ impl<'a> Layout<'a> {
         let rules_top = edge + 16.0 + spare * 0.5;
         let bus = rules_top + 104.0 + spare * 1.2;
         let width = (w - left) / indices.len().max(1) as f64;
+        let crowd = indices.iter().map(|it| pods_of(*it).count()).max().unwrap_or(0);
+        let is_roomy = width / (crowd + usize::from(orphan.is_some())).max(1) as f64 >= POD_WIDE;
+        let level = if is_roomy { h - 50.0 } else { h - 76.0 };
         let node = |(place, index): (usize, &usize)| {
             let room =
                 Rect::new(left + place as f64 * width, edge + 10.0, width - 4.0, h - edge - 12.0);
@@ -90,7 +105,8 @@ impl<'a> Layout<'a> {
                 pods.remove(pods.iter().rposition(|it| !is_touched(it.0)).unwrap_or(0));
             }
             let pitch = room.w / (pods.len() + taken).max(1) as f64;
-            let center = |slot: usize| at(room.x + (slot as f64 + 0.5) * pitch, h - 76.0);
+            let left = room.x - if is_roomy { 34.0 } else { 0.0 };
+            let center = |slot: usize| at(left + (slot as f64 + 0.5) * pitch, level);
             let place = |(at_index, (pod, is_client)): (usize, (&'a GridPod, bool))| Place {
                 pod,
                 is_client,
@@ -98,9 +114,12 @@ impl<'a> Layout<'a> {
                 width: pitch - 4.0,
             };
             let rules = Rect::new(room.x + 6.0, rules_top, room.w - 12.0, 68.0);
-            let pods = pods.into_iter().enumerate().map(place).collect();
+            let pods: Vec<Place<'a>> = pods.into_iter().enumerate().map(place).collect();
             let former = former.map(|it| (it.client.as_str(), center(0)));
-            let door = rules.right() - 30.0;
+            // A way that only just misses a pod would bend twice for nothing.
+            let usual = rules.right() - 30.0;
+            let mut columns = pods.iter().map(|it| it.center.x);
+            let door = columns.find(|x| (x - usual).abs() < 20.0).unwrap_or(usual);
             Node { column: &view.columns[*index], room, rules, door, pods, former }
         };
         let nodes: Vec<Node<'a>> = indices.iter().enumerate().map(node).collect();
@@ -109,15 +128,22 @@ impl<'a> Layout<'a> {
         let all_pods: usize = cells.map(|it| it.pods.len() + it.more).sum();
         let drawn: usize = nodes.iter().map(|it| it.pods.len()).sum();
         let y = edge - 24.0;
-        let dns = if left > 100.0 { at(30.0, h - 76.0) } else { at(w - 34.0, y - 6.0) };
+        let (dns, sheet) = match (is_narrow, has_footer) {
+            (false, _) => (at(30.0, level), Some(at(4.0, edge + 12.0))),
+            (true, true) => (at(56.0, h + 36.0), Some(at(w - 192.0, h + 8.0))),
+            (true, false) => (at(w - 34.0, y - 6.0), None),
+        };
         Self {
+            height: h + if has_footer { FOOTER } else { 0.0 },
+            is_roomy,
             left_out: (all_nodes - nodes.len(), all_pods - drawn),
             balancer: at(nodes.first().map_or(w / 2.0, |it| it.door - 36.0).min(w * 0.32), y),
             nodes,
             edge,
             bus,
-            user: at(20.0, y),
+            user: at(24.0, y),
             dns: has_lookup.then_some(dns),
+            sheet: sheet.filter(|_| has_sheet),
             is_direct: journey
                 .is_some_and(|it| it.rewrite == Rewrite::None && !it.target.is_empty()),
         }
@@ -125,6 +151,10 @@ impl<'a> Layout<'a> {
 
     pub(super) fn node(&self, name: &str) -> Option<&Node<'a>> {
         self.nodes.iter().find(|it| it.column.name == name)
+    }
+
+    pub(super) fn place(&self, name: &str) -> Option<&Place<'a>> {
+        self.nodes.iter().flat_map(|it| &it.pods).find(|it| it.pod.pod.name == name)
     }
 
     /// Returns a pod's node, and its place there.
@@ -143,7 +173,7 @@ impl<'a> Layout<'a> {
 
     /// Returns the way from a node's rules to a pod.
     pub(super) fn to_pod(&self, node: &Node<'_>, pod: Point) -> Lane {
-        let x = if (pod.x - node.door).abs() < 20.0 { pod.x } else { node.door };
+        let x = node.door;
         lane(&[(x, node.rules.bottom()), (x, self.bus), (pod.x, self.bus), (pod.x, pod.y - 22.0)])
     }
 }

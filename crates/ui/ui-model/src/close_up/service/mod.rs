@@ -1,26 +1,27 @@
 //! A request with its addresses: the lookup, the rewriting, the way between nodes, and the reply.
 //!
-//! `layout` chooses the nodes and the pods that have room, and `journey` plays the request.
+//! `layout` chooses the nodes and the pods that have room, `rules` draws what each node does with
+//! an address, and `journey` plays the request.
 
 mod journey;
 mod layout;
+mod rules;
 
 use orrery_i18n::close_up::service as texts;
 use orrery_i18n::{Lang, Message, network};
 use orrery_view::geometry::Rect;
 use orrery_view::masters::PodMark;
-use orrery_view::network::{Entry, Journey, NetworkView, RequestOutcome, Rewrite, RulesSync};
+use orrery_view::network::{Entry, Journey, NetworkView, RequestOutcome, Rewrite};
 use orrery_view::pod::PodDisplayState;
 
 use crate::drawing::film::{Canvas, Cue, Film, Screen, Spot, Target, shoot};
+use crate::drawing::legend::{self, Traveller};
 use crate::drawing::shapes::{Icon, at, chassis, cube, lane, pill, program, room, sheet, verdict};
-use crate::drawing::svg::{Svg, fitted, width_of};
+use crate::drawing::svg::{Anchor, Svg, fitted};
 use crate::masters::marks::USER;
 use layout::{Layout, Node, Place};
 
 const BOOK: &str = "M12 6.500C9.500 4.500 6.500 4 3 4.500v14c3.500-.500 6.500 0 9 2 2.500-2 5.500-2.500 9-2v-14c-3.500-.500-6.500 0-9 2v14";
-/// The most endpoints that a node's rules list.
-const TARGETS_MAX: usize = 2;
 
 /// Returns the sentence that says what the picture shows. Backticks enclose names.
 pub fn sentence(view: &NetworkView, lang: Lang) -> String {
@@ -55,18 +56,32 @@ fn of_journey(journey: &Journey, lang: Lang) -> Message {
 pub fn film(view: &NetworkView, has_sheet: bool, screen: Screen<'_>) -> Film {
     shoot(screen, &|canvas| {
         let layout = Layout::new(canvas, view, has_sheet);
+        canvas.limit_height(layout.height);
         for node in &layout.nodes {
-            room(&mut canvas.back, node.room);
+            match layout.is_roomy {
+                true => room(&mut canvas.back, node.room),
+                false => canvas.back.rect("room worker", node.room, 12.0),
+            }
         }
+        wires(canvas, &layout);
         outside(canvas, &layout, view);
         let matched = journey::play(canvas, &layout, view);
         for node in &layout.nodes {
             machine(canvas, &layout, view, node, matched);
         }
-        if has_sheet && !canvas.is_narrow {
-            addresses(canvas, &layout, view);
-        }
+        addresses(canvas, &layout, view);
     })
+}
+
+/// Draws the ways from each node's rules to the pods that they name.
+fn wires(canvas: &mut Canvas<'_>, layout: &Layout<'_>) {
+    for node in layout.nodes.iter().filter(|_| !layout.is_direct) {
+        let targets = node.column.targets.as_deref().unwrap_or_default();
+        let places = layout.nodes.iter().flat_map(|it| &it.pods);
+        for place in places.filter(|it| targets.contains(&it.pod.pod.ip)) {
+            canvas.back.path("wire faint", &layout.to_pod(node, place.center).path());
+        }
+    }
 }
 
 /// Draws what is outside the nodes: users, the load balancer and CoreDNS.
@@ -84,10 +99,13 @@ fn outside(canvas: &mut Canvas<'_>, layout: &Layout<'_>, view: &NetworkView) {
     if layout.left_out != (0, 0) {
         let note = texts::left_out(layout.left_out.0, layout.left_out.1).plain(lang);
         svg.right("", w - 6.0, 7.0, &note);
+    } else if user.y >= 36.0 && !is_dns_above {
+        legend::row(svg, &[Traveller::Request, Traveller::Reply], at(w - 156.0, 11.0), lang);
     }
     if let Some(dns) = layout.dns {
         program(svg, Icon::Path(BOOK), dns, 16.0, false);
-        svg.centered("bold soft", dns.x + 2.0, dns.y + 27.0, "CoreDNS");
+        let y = if canvas.is_narrow { dns.y + 27.0 } else { dns.y - 27.0 };
+        svg.centered("bold soft", dns.x + 2.0, y, "CoreDNS");
     }
     if layout.is_direct && view.journey.as_ref().is_some_and(|it| it.entry == Entry::Pod) {
         return svg.left("", 8.0, layout.edge - 9.0, texts::NODE_NETWORK[lang]);
@@ -117,7 +135,7 @@ fn outside(canvas: &mut Canvas<'_>, layout: &Layout<'_>, view: &NetworkView) {
 }
 
 fn addresses(canvas: &mut Canvas<'_>, layout: &Layout<'_>, view: &NetworkView) {
-    let Some(service) = &view.service else { return };
+    let (Some(service), Some(corner)) = (&view.service, layout.sheet) else { return };
     let lang = canvas.lang;
     let node_port = service.node_ports.first().map(u16::to_string);
     let facts = [
@@ -127,15 +145,21 @@ fn addresses(canvas: &mut Canvas<'_>, layout: &Layout<'_>, view: &NetworkView) {
     ];
     let facts: Vec<_> =
         facts.into_iter().filter_map(|(name, value)| Some((name, value?))).collect();
-    let bounds = Rect::new(4.0, layout.edge + 12.0, 112.0, 24.0 + facts.len() as f64 * 30.0);
+    // Beside the nodes a value stands below its name, and below them beside it.
+    let (width, pitch, value_at) = match canvas.is_narrow {
+        true => (186.0, 16.0, at(72.0, 0.0)),
+        false => (112.0, 30.0, at(0.0, 14.0)),
+    };
+    let bounds = Rect::new(corner.x, corner.y, width, 26.0 + facts.len() as f64 * pitch);
+    let x = bounds.x + 7.0;
     let svg = &mut canvas.front;
     sheet(svg, "cable tinted", bounds);
     let title = format!("{} {}", network::SERVICE[lang], service.id.name);
-    svg.left("bold ink", 11.0, bounds.y + 13.0, &fitted(&title, 98.0));
+    svg.left("bold ink", x, bounds.y + 13.0, &fitted(&title, width - 14.0));
     for (index, (name, value)) in facts.iter().enumerate() {
-        let y = bounds.y + 30.0 + index as f64 * 30.0;
-        svg.left("", 11.0, y, name[lang]);
-        svg.left("bold now", 11.0, y + 14.0, &fitted(value, 100.0));
+        let y = bounds.y + 30.0 + index as f64 * pitch;
+        svg.left("", x, y, name[lang]);
+        svg.left("bold now", x + value_at.x, y + value_at.y, &fitted(value, 100.0));
     }
 }
 
@@ -162,24 +186,7 @@ fn machine(
     };
     let is_met = view.journey.as_ref().is_some_and(is_on_way);
     let matched = if is_met { matched } else { Cue::Future };
-    let svg = &mut canvas.front;
-    svg.rect("tag", node.rules, 8.0);
-    svg.from(matched, &mut |svg| svg.rect("tag now strong", node.rules, 8.0));
-    let (title, lines) = match layout.is_direct {
-        true => (texts::ROUTES[lang], routes(layout, view, node, lang)),
-        false => (texts::RULES[lang], rules(view, node, lang)),
-    };
-    let Rect { x, y, w, .. } = node.rules;
-    svg.glyph("icon part", "kube-proxy", at(x + 13.0, y + 12.0), 13.0);
-    svg.left("bold soft", x + 24.0, y + 12.0, &fitted(title, w - 26.0));
-    for (index, (line, is_taken)) in lines.iter().enumerate() {
-        let y = y + 28.0 + index as f64 * 15.0;
-        let line = fitted(line, w - 12.0);
-        let cue = if *is_taken { matched } else { Cue::Future };
-        let band = Rect::new(x + 4.0, y - 7.5, width_of(&line) + 8.0, 15.0);
-        svg.grow(cue, at(band.x, y), "0,1", &mut |svg| svg.rect("glow", band, 4.0));
-        svg.left("soft", x + 8.0, y, &line);
-    }
+    rules::draw(&mut canvas.front, (layout, node), view, matched, lang);
     let label = network::rules_of_node(&column.name).plain(lang);
     canvas.spots.push(Spot {
         bounds: node.rules,
@@ -191,67 +198,11 @@ fn machine(
         canvas.front.centered("bold soft", center.x, center.y + 26.0, &fitted(name, 70.0));
     }
     for place in &node.pods {
-        pod(canvas, place);
+        pod(canvas, place, layout.is_roomy);
     }
 }
 
-/// Returns the lines of a node's rules, each with whether the request took it.
-fn rules(view: &NetworkView, node: &Node<'_>, lang: Lang) -> Vec<(String, bool)> {
-    let column = node.column;
-    let state = match column.rules {
-        _ if column.lacks_proxy => Some(network::NO_PROXY[lang].to_owned()),
-        RulesSync::UpToDate => None,
-        sync => Some(network::rules_sync(sync).plain(lang)),
-    };
-    let (Some(service), Some(targets)) = (&view.service, &column.targets) else {
-        return vec![(state.unwrap_or_else(|| texts::NO_RULE[lang].to_owned()), false)];
-    };
-    let chosen = view.journey.as_ref().and_then(|it| match &it.rewrite {
-        Rewrite::To(address) => address.rsplit_once(':').map(|it| it.0),
-        _ => None,
-    });
-    let mut entry = format!("{}:{}", service.address, service.port);
-    if let Some(port) = service.node_ports.first() {
-        entry += &format!(" | :{port}");
-    }
-    let room = if state.is_some() { 1 } else { TARGETS_MAX };
-    let mut shown: Vec<&str> = targets.iter().map(|it| it.as_str()).collect();
-    if let Some(at) = shown.iter().position(|it| Some(*it) == chosen).filter(|at| *at >= room) {
-        shown.swap(0, at);
-    }
-    shown.truncate(room);
-    let line = |address: &&str| (format!("→ {address}"), Some(*address) == chosen);
-    let mut lines: Vec<(String, bool)> =
-        [(entry, true)].into_iter().chain(shown.iter().map(line)).collect();
-    match (targets.len() - shown.len(), lines.last_mut()) {
-        _ if targets.is_empty() => {
-            lines.push((format!("→ {}", network::NO_DESTINATION[lang]), true))
-        }
-        (more @ 1.., Some(last)) => last.0 += &format!("  +{more}"),
-        _ => {}
-    }
-    lines.extend(state.map(|it| (it, false)));
-    lines
-}
-
-/// Returns where a node sends the addresses of its own pods, and those of the other nodes.
-fn routes(
-    layout: &Layout<'_>,
-    view: &NetworkView,
-    own: &Node<'_>,
-    lang: Lang,
-) -> Vec<(String, bool)> {
-    let target = view.journey.as_ref().and_then(|it| layout.pod(&it.target));
-    let known = layout.nodes.iter().filter(|it| !it.column.pod_range.is_empty());
-    let line = |node: &Node<'_>| {
-        let goal = if node.column == own.column { texts::HERE[lang] } else { &node.column.name };
-        let is_taken = target.is_some_and(|it| it.0.room == node.room);
-        (format!("{} → {goal}", node.column.pod_range), is_taken)
-    };
-    known.take(3).map(line).collect()
-}
-
-fn pod(canvas: &mut Canvas<'_>, place: &Place<'_>) {
+fn pod(canvas: &mut Canvas<'_>, place: &Place<'_>, is_roomy: bool) {
     let lang = canvas.lang;
     let Place { pod: shown, center, width, .. } = *place;
     let pod = &shown.pod;
@@ -259,17 +210,21 @@ fn pod(canvas: &mut Canvas<'_>, place: &Place<'_>) {
     let mark = PodMark { name: pod.short_name().into(), slot: pod.owner.slot, look: pod.look };
     cube(svg, &mark, center, 34.0);
     let name = if place.is_client { pod.name.as_str() } else { pod.short_name() };
-    svg.centered("bold ink", center.x, center.y + 26.0, &fitted(name, width));
+    let (anchor, words, width) = match is_roomy {
+        true => (Anchor::Start, at(center.x + 21.0, center.y - 14.0), width / 2.0 + 14.0),
+        false => (Anchor::Middle, at(center.x, center.y + 26.0), width),
+    };
+    svg.text("bold ink", anchor, words, &fitted(name, width));
     let (tone, note) = match (&shown.blocked_client, pod.look) {
         (Some(client), _) => ("bad", network::client_blocked(client).plain(lang)),
         (None, PodDisplayState::Ready | PodDisplayState::Succeeded) => ("", pod.ip.to_string()),
         (None, PodDisplayState::NotReady) => ("gold", "NotReady".to_owned()),
         (None, _) => ("gold", pod.status.to_string()),
     };
-    svg.centered(tone, center.x, center.y + 39.0, &fitted(&note, width + 4.0));
+    svg.text(tone, anchor, at(words.x, words.y + 14.0), &fitted(&note, width + 4.0));
     let mut label = format!("{} {}", pod.name, pod.ip);
     if shown.received > 0 && !canvas.is_step {
-        pill(svg, "now", at(center.x + 26.0, center.y + 4.0), &shown.received.to_string());
+        pill(svg, "now", at(center.x - 18.0, center.y + 8.0), &shown.received.to_string());
         label += &format!(", {}", network::requests_received(shown.received).plain(lang));
     }
     let bounds = Rect::new(center.x - 20.0, center.y - 20.0, 40.0, 40.0);
