@@ -143,6 +143,8 @@ class ClusterElement extends HTMLElement {
     const yaml = manifestOf(this);
     const { style } = this;
     style.display ||= "block";
+    // On a phone, a figure stacks its parts.
+    if (options.figure && !options.height) style.height ||= "clamp(420px,1540px - 200vw,640px)";
     style.height ||= `${parseInt(options.height) || (lessonUrl(options.src) ? 560 : 400)}px`;
     style.breakInside ||= "avoid";
     // Hydration expects to find the element's children unchanged, so a slot shows only the frame.

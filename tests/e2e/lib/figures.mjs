@@ -13,7 +13,7 @@ const inCheckout = (path) => new URL(`../../../${path}`, import.meta.url);
 export const figures = runInNewContext(`${readFileSync(inCheckout("web/poster/figures.js"), "utf8")}; figures`);
 
 /** The frames that have a picture of their own, by the ending of its name. */
-export const frames = { "": { width: 700, height: 420 }, ".narrow": { width: 390, height: 420 } };
+export const frames = { "": { width: 700, height: 420 }, ".narrow": { width: 390, height: 640 } };
 
 /** @type {(name: string, lang: string, ending: string) => URL} */
 export const fileOf = (name, lang, ending) => inCheckout(`web/poster/figures/${name}${lang === "ko" ? ".ko" : ""}${ending}.svg`);
