@@ -10,15 +10,16 @@
 // pod runs after immediately pressing Apply and skipping its story.
 // `return-cluster` is `first-cluster` on a second visit, from a host that allows caching.
 // `first-beat` is that first visit until something travels in the story.
-// It, `beat-frame-p95`, `first-figure`, `first-posters`, `offline-pod`, `large-10000`,
-// `large-150000`, `boutique`, `findings-boutique` and `stress-test` run only when they are named.
+// It, `beat-frame-p95`, `masters-beat-frame-p95`, `first-figure`, `first-posters`, `figure-choice`,
+// `offline-pod`, `large-10000`, `large-150000`, `boutique`, `findings-boutique` and `stress-test`
+// run only when they are named.
 
 import { measureBoutique, measureFindings } from "./lib/app-benchmark.mjs";
 import { Connection } from "./lib/connection.mjs";
-import { measureFigure, measureOffline, measurePosters } from "./lib/figure-benchmarks.mjs";
+import { measureChoices, measureFigure, measureOffline, measurePosters } from "./lib/figure-benchmarks.mjs";
 import { largeBenchmarks, measureLarge } from "./lib/large-benchmarks.mjs";
 import { Playground } from "./lib/playground.mjs";
-import { measureBeats } from "./lib/story-benchmarks.mjs";
+import { beatBenchmarks, measureBeats } from "./lib/story-benchmarks.mjs";
 import { measureStress } from "./lib/stress.mjs";
 
 const timeoutMinutes = 20;
@@ -30,7 +31,7 @@ const runningPod = { selector: ".pod__face", text: "Running" };
 const connection = new Connection({ bitsPerSecond: 10_000_000, roundTripMs: 20 });
 
 const requested = process.argv.slice(2);
-const outside = [...startupBenchmarks, ...Object.keys(largeBenchmarks), "stress-test", "boutique", "findings-boutique", "return-cluster", "first-figure", "first-posters", "offline-pod", "first-beat", "beat-frame-p95"];
+const outside = [...startupBenchmarks, ...Object.keys(largeBenchmarks), "stress-test", "boutique", "findings-boutique", "return-cluster", "first-figure", "first-posters", "offline-pod", "first-beat", "figure-choice", ...Object.keys(beatBenchmarks)];
 const inPage = requested.filter((name) => !outside.includes(name));
 
 if (requested.includes("boutique")) await open(new Playground(), measureBoutique);
@@ -50,7 +51,10 @@ if (!requested.length || requested.includes("return-cluster")) {
   await open(new Playground({ compressed: true, connection, cacheable: true }), measureReturn);
 }
 if (requested.includes("first-beat")) await open(new Playground({ compressed: true, connection }), measureFirstBeat);
-if (requested.includes("beat-frame-p95")) await open(new Playground(), measureBeats);
+for (const name of requested.filter((name) => name in beatBenchmarks)) {
+  await open(new Playground(), (playground) => measureBeats(playground, name));
+}
+if (requested.includes("figure-choice")) await open(new Playground(), measureChoices);
 if (requested.includes("first-figure")) await open(new Playground({ compressed: true, connection }), measureFigure);
 if (requested.includes("first-posters")) await open(new Playground({ compressed: true }), measurePosters);
 if (requested.includes("offline-pod")) {

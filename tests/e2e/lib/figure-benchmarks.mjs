@@ -2,6 +2,7 @@
 
 import { statSync } from "node:fs";
 import { Profile } from "./browser.mjs";
+import { embedOf, figures, frames } from "./figures.mjs";
 import { dist } from "./server.mjs";
 
 /** @import { Page } from "playwright-core" */
@@ -74,6 +75,45 @@ export async function measurePosters(playground) {
     await playground.visit(options, (/** @type {Page} */ page) => page.waitForLoadState("networkidle"));
   }
   console.log(`first-posters-browser ${Math.round(bytesSince(playground, from) / 1000)} kB`);
+}
+
+/**
+ * Runs in the page: presses each other value of the control, and returns the milliseconds from each
+ * press to the end of the first frame that has its step.
+ * @returns {Promise<number[]>}
+ */
+async function timeChoices() {
+  /** @type {number[]} */
+  const spent = [];
+  const shown = () => document.querySelector(".page__centre")?.innerHTML;
+  const painted = () => new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve)));
+  for (const option of [...document.querySelectorAll(".player__choice-control [role=radio]")].slice(1)) {
+    const before = shown();
+    const start = performance.now();
+    option.dispatchEvent(new Event("click", { bubbles: true }));
+    do await painted();
+    while (shown() === before);
+    spent.push(performance.now() - start);
+  }
+  return spent;
+}
+
+/**
+ * Prints the time that the slowest choice of any figure takes to answer.
+ * @param {Playground} playground
+ */
+export async function measureChoices(playground) {
+  /** @type {number[]} */
+  const spent = [];
+  for (const name of Object.keys(figures)) {
+    /** @type {any} */
+    const options = { ...embedOf(name), size: frames[""], paused: false, motion: "no-preference" };
+    await playground.visit(options, async (/** @type {Page} */ page) => {
+      await page.waitForLoadState("networkidle");
+      spent.push(...(await page.evaluate(timeChoices)));
+    });
+  }
+  console.log(`figure-choice-browser ${Math.max(...spent).toFixed(0)} ms`);
 }
 
 /**

@@ -1,11 +1,20 @@
 // What the frames of a story cost.
 
+import { link } from "./link.mjs";
 import { after, stories } from "./stories.mjs";
 
 /** @import { Page } from "playwright-core" */
 /** @import { Playground } from "./playground.mjs" */
 
 const CPU_SLOWDOWN = 4;
+const WEB = "$ kubectl create deployment web --image=nginx:1.27 --replicas=30\n$ kubectl expose deployment web --port=80";
+const FAILOVER = `wait 20s\n${WEB}\nwait 20s\n$ etcdctl move-leader 1\n$ traffic start web\nwait 5s\npower off master-1\nwait 60s`;
+
+/** The link of each benchmark's story: scaling to 30 pods, and five masters that lose their leader. */
+export const beatBenchmarks = {
+  "beat-frame-p95": after(stories.scale, 20),
+  "masters-beat-frame-p95": link(`cluster teaching\nmasters 5\nseed 7\n${FAILOVER}\n`),
+};
 
 /**
  * Runs in the page: plays the story, and returns the milliseconds that the main thread spent on each
@@ -30,16 +39,19 @@ function timeBeats() {
 }
 
 /**
- * Prints the 95th percentile of the frames in the story of scaling to 30 pods, on a slow CPU.
+ * Prints the 95th percentile of the frames in a story, on a slow CPU.
  * @param {Playground} playground
+ * @param {keyof typeof beatBenchmarks} name
  */
-export function measureBeats(playground) {
+export function measureBeats(playground, name) {
   /** @type {any} The untyped `visit` takes any subset of its options. */
-  const options = { hash: after(stories.scale, 20), motion: "no-preference", waitFor: "#step-through" };
+  const options = { hash: beatBenchmarks[name], motion: "no-preference", waitFor: "#step-through" };
   return playground.visit(options, async (/** @type {Page} */ page) => {
+    // With users, the page opens on the App view.
+    await page.locator(".header__view", { hasText: "Cluster" }).click();
     const devtools = await page.context().newCDPSession(page);
     await devtools.send("Emulation.setCPUThrottlingRate", { rate: CPU_SLOWDOWN });
     const spent = (await page.evaluate(timeBeats)).toSorted((a, b) => a - b);
-    console.log(`beat-frame-p95-browser ${spent[Math.floor(spent.length * 0.95)].toFixed(1)} ms`);
+    console.log(`${name}-browser ${spent[Math.floor(spent.length * 0.95)].toFixed(1)} ms`);
   });
 }
