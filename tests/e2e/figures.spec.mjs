@@ -43,11 +43,13 @@ test("a choice answers without the engine, the figure comes to rest, and a comma
     assert.deepEqual(playground.server.requests.slice(from).filter((path) => path.includes("engine-")), []);
     const isEndless = () => document.getAnimations().some((it) => it.effect.getTiming().iterations === Infinity);
     assert.equal(await page.evaluate(isEndless), false);
+    await page.getByRole("button", { name: "Terminal", exact: true }).click();
     await page.locator(".terminal__input").fill("kubectl label node node-2 disk=ssd --overwrite");
     await page.keyboard.press("Enter");
     await see(page, ".caption", /web|node-2/);
     await page.locator("#back-to-figure").click();
     await page.getByRole("radio", { name: "1", exact: true, checked: true }).waitFor();
+    await see(page, ".player__body", "A node is two bins");
     await see(page, ".film", "disk=hdd");
   }));
 

@@ -134,6 +134,8 @@ impl Presenter {
                 self.select(selected.filter(|_| is_saved));
                 if let Some(start) = start.filter(|_| !is_saved) {
                     self.walkthrough().seek(start);
+                    // Later steps may share the first one's moment.
+                    self.derived.walkthrough.chosen = Some(0);
                 }
             }
             Some(player) => {

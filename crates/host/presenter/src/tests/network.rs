@@ -242,3 +242,32 @@ fn a_request_through_an_ingress_passes_no_rules_on_its_way_to_the_pod() {
     assert_eq!((way.entry, &way.rewrite), (Entry::Ingress, &Rewrite::None), "{way:?}");
     assert!(way.target.starts_with("web-") && way.client.starts_with("ingress-nginx"), "{way:?}");
 }
+
+/// Returns the texts of the close-up's picture.
+fn picture(page: &Page) -> String {
+    use orrery_ui_model::drawing::film::Screen;
+    let screen = Screen { size: (700.0, 340.0), lang: Lang::En, stages: &[], is_step: false };
+    orrery_ui_model::close_up::service::film(&page.network, true, screen).front
+}
+
+#[test]
+fn a_caller_that_is_deleted_keeps_its_place_on_its_node() {
+    let mut page = network_page("caller");
+    page.run_for("kubectl exec shop -- wget -qO- web", 2);
+    let before = journey(&page);
+    page.run_for("kubectl delete pod shop --now", 5);
+    assert_eq!((journey(&page).client, journey(&page).node), (before.client, before.node));
+    assert!(picture(&page).contains(">shop<"));
+}
+
+#[test]
+fn a_request_to_another_service_is_not_drawn_on_this_one() {
+    let mut page = network_page("caller");
+    page.run_for("kubectl create service clusterip other --tcp=80", 2);
+    page.run_for("kubectl exec shop -- wget -qO- web", 2);
+    let dialed = journey(&page).dialed;
+    let other = orrery_view::subject::ObjectId::new("Service", "default", "other");
+    page.perform(Intent::Service(Some(other)));
+    assert_eq!(sheet(&page).id.name, "other");
+    assert!(!picture(&page).contains(dialed.as_str()));
+}

@@ -67,3 +67,51 @@ fn deselecting_returns_to_the_lesson() {
     page.send(Intent::Player(orrery_view::player::PlayerAction::Leave));
     assert_eq!((subject(&page), page.player.is_none()), (None, true));
 }
+
+fn stored_lesson(name: &str) -> Page {
+    let path = orrery_testkit::recordings("stored").join(format!("0.10.1/{name}.case"));
+    Page::opened(std::fs::read_to_string(path).unwrap())
+}
+
+#[test]
+fn a_stored_lesson_keeps_its_stages_and_choices() {
+    let mut page = stored_lesson("choices");
+    let mut at = |step: usize| {
+        page.seek(SeekTo::Step(step));
+        let lesson = page.player.clone().unwrap();
+        (lesson.steps(), lesson.step.focus.choice.to_string(), lesson.step.focus.stages.join(" "))
+    };
+    assert_eq!(at(1), (vec![0, 1, 2], "selector: none".into(), "request filter".into()));
+    assert_eq!(at(2), (vec![0, 1, 2], "selector: none".into(), "score bind".into()));
+    assert_eq!(at(3), (vec![0, 3], "selector: disk=ssd".into(), String::new()));
+}
+
+#[test]
+fn a_stored_lesson_stops_at_the_very_write_and_plays_its_beats() {
+    let mut page = stored_lesson("beats");
+    let stored = |page: &Page, resource| {
+        let all = crate::lookup::all_served(page.host.session.cluster(), resource);
+        all.filter(|it| it.namespace() == "default").count()
+    };
+    assert_eq!(stored(&page, orrery_api::Resource::REPLICASETS), 0);
+    page.seek(SeekTo::Step(1));
+    assert_eq!(stored(&page, orrery_api::Resource::PODS), 0);
+    let labels = |step: &Step| step.beats.iter().map(|it| it.label[0].to_string()).collect();
+    let labels: Vec<Vec<String>> = page.steps().iter().map(labels).collect();
+    assert_eq!(labels[0], ["new Deployment"]);
+    assert_eq!(labels[1], ["new Deployment", "needs a ReplicaSet", "new ReplicaSet"]);
+}
+
+#[test]
+fn a_stored_lesson_leaves_out_the_logs() {
+    use orrery_view::focus::Part;
+    let focus = stored_lesson("members").player.unwrap().step.focus.clone();
+    assert!(focus.asks_for(Part::Etcd) && !focus.shows(Part::Log));
+}
+
+#[test]
+fn a_lesson_opens_at_the_first_of_the_steps_that_share_a_moment() {
+    let page = Page::opened("example=scheduler");
+    assert_eq!(page.steps()[0].position, page.steps()[1].position);
+    assert_eq!(page.player.unwrap().current, 0);
+}
