@@ -176,10 +176,10 @@ const leaderOf = (name, term) => `.member--leader:has-text("${name}") .member__t
  */
 const drawn = {
   "first-election": {
-    1: { ".member--leader": 0, ".member--pre-candidate": 1 },
-    3: { ".member--candidate": 1 },
-    4: { [leaderOf("m3", 2)]: 1 },
-    5: { '.player .prose__text >> nth=0 >> text=/heartbeat|하트비트/': 1 },
+    2: { ".member--leader": 0, ".member--pre-candidate": 1 },
+    4: { ".member--candidate": 1 },
+    5: { [leaderOf("m3", 2)]: 1, ".raft__side": 0 },
+    6: { '.player .prose__text >> nth=0 >> text=/heartbeat|하트비트/': 1 },
   },
   "leader-crash": {
     1: { '.member--stopped:has-text("m3")': 1 },

@@ -156,13 +156,21 @@ const VOTES_SHOWN_MAX: usize = 5;
 /// Returns a member's status tag: its vote count, pending disk or apply work, or the vote it cast.
 fn tag(cx: RaftContext, at: usize) -> Option<String> {
     let lang = cx.lang.get();
+    let has_logs = super::has_logs(cx);
     cx.store.raft.with(|raft| {
         let member = raft.members.get(at)?;
+        let has_voted =
+            |it: &&RaftMember| it.term == member.term && it.vote.as_ref() == Some(&member.name);
+        let voters = raft.members.iter().filter(has_voted).count();
         match (member.role, member.busy) {
             (RaftRole::Candidate | RaftRole::PreCandidate, _) if member.runs => {
                 let yes = member.votes.iter().filter(|(_, granted)| *granted).count();
                 let kind = if member.role == RaftRole::PreCandidate { "PreVote · " } else { "" };
                 Some(kind.to_owned() + &raft::votes(yes, raft.quorum()).text(lang))
+            }
+            // Without the logs, what the disk does is not the subject.
+            (RaftRole::Leader, _) if !has_logs && voters >= raft.quorum() => {
+                Some(raft::votes(voters, raft.quorum()).text(lang))
             }
             (_, (true, _)) => Some(raft::STORING[lang].to_string()),
             (_, (_, true)) => Some(raft::APPLYING[lang].to_string()),

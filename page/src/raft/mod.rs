@@ -69,9 +69,7 @@ pub fn RaftSandbox() -> impl IntoView {
     };
     let has_lesson = memo(move || cx.mode.has_lesson());
     let has_toolbar = move || cx.mode.is_embed() || has_lesson.get() || cx.layout.is_phone.get();
-    // `show only etcd` asks for the members without their logs.
-    let has_logs =
-        memo(move || cx.store.focus.with(|it| it.shows(Part::Log) || !it.asks_for(Part::Etcd)));
+    let has_logs = memo(move || has_logs(cx));
     let has_learner =
         distinct(move || cx.store.raft.with(|it| it.members.iter().any(|it| it.is_learner)));
     view! {
@@ -102,6 +100,11 @@ pub fn RaftSandbox() -> impl IntoView {
             </div>
         </section>
     }
+}
+
+/// Returns whether the logs are drawn. `show only etcd` asks for the members without them.
+fn has_logs(cx: RaftContext) -> bool {
+    cx.store.focus.with(|it| it.shows(Part::Log) || !it.asks_for(Part::Etcd))
 }
 
 /// Saves a session that the user has changed, since the sandbox and the cluster may have swapped.

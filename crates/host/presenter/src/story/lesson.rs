@@ -11,8 +11,9 @@ use super::write::Trace;
 use crate::masters::entry::Followed;
 use crate::narrator::{Narrator, Outline};
 
-/// Maximum number of beats of one step.
-const BEATS_MAX: usize = 4;
+/// Maximum number of beats of one step on the map, and among the masters, where trails cross.
+const BEATS_MAX: usize = 6;
+const MASTERS_BEATS_MAX: usize = 4;
 
 /// Adds the beats to each step that asks for them, or shows the masters. Returns the entry that the
 /// lesson follows through the logs, if it does.
@@ -53,7 +54,11 @@ pub(crate) fn add_beats(
     for (step, focus) in steps.iter_mut().zip(focuses) {
         let own = told.iter().filter(|it| shown < it.position && it.position <= step.position);
         let mut beats: Vec<Beat> = own.flat_map(|it| it.beats.iter().cloned()).collect();
-        beats.truncate(if wants_beats(focus) { BEATS_MAX } else { 0 });
+        beats.truncate(match focus.has_beats {
+            true => BEATS_MAX,
+            false if is_on_masters(focus) => MASTERS_BEATS_MAX,
+            false => 0,
+        });
         for beat in &mut beats {
             shown = beat.position.clamp(shown, step.position);
             beat.position = shown;

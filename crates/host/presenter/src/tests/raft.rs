@@ -152,10 +152,13 @@ fn every_lesson_steps_forward_and_back() {
 fn first_election_makes_a_leader() {
     let mut page = Page::lesson("first-election");
     assert!(page.with_role(RaftRole::Leader).is_empty());
+    assert_eq!(page.with_role(RaftRole::Follower).len(), 3);
+    assert!(page.member("m3").timer_percent >= Some(90));
+    page.advance_to(2);
     assert_eq!(page.with_role(RaftRole::PreCandidate).len(), 1);
-    page.advance_to(3);
-    assert_eq!(page.with_role(RaftRole::Candidate), [("m3", 2)]);
     page.advance_to(4);
+    assert_eq!(page.with_role(RaftRole::Candidate), [("m3", 2)]);
+    page.advance_to(5);
     assert_eq!(page.with_role(RaftRole::Leader), [("m3", 2)]);
 }
 

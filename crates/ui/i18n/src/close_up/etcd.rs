@@ -25,6 +25,7 @@ crate::texts! {
     DELETED = "deleted", "삭제됨";
     COMPACTED = "compacted", "압축됨";
     heard(revision: u64) = "heard of {revision}", "{revision} 수신";
+    kubelet_of(node: &str) = "kubelet of {node}", "{node}의 kubelet";
     WATCHES_MANY = "watch most kinds", "대부분의 종류 watch";
     WATCHES_PODS = "watches pods, more", "파드 등 watch";
     WATCHES_OWN = "watches its own pods", "자기 파드만 watch";

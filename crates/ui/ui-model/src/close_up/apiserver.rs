@@ -102,6 +102,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, request: &Request) {
     if matches!(request.effect, Effect::Stored(_) | Effect::Uncertain) {
         let goal = if canvas.is_narrow { (etcd.x, etcd.y - 19.0) } else { (etcd.x - 30.0, etcd.y) };
         stored = canvas.trip(kind, &[&lane(&[(last.x, last.y), goal])]).end();
+        last = etcd;
     }
     store(canvas, request, etcd, stored);
     respond(canvas, request, &layout, last);
@@ -232,7 +233,7 @@ fn store(canvas: &mut Canvas<'_>, request: &Request, etcd: Point, cue: Cue) {
     });
 }
 
-/// Draws the response, from the last gate that the request reached, and what the server said.
+/// Draws the response, from as far as the request got, and what the server said.
 fn respond(canvas: &mut Canvas<'_>, request: &Request, layout: &Layout, from: Point) {
     let Some(code) = request.code else { return };
     let user = layout.user;
@@ -240,7 +241,7 @@ fn respond(canvas: &mut Canvas<'_>, request: &Request, layout: &Layout, from: Po
         if code < 400 { (BeatKind::Reply, "ok") } else { (BeatKind::Timeout, "bad") };
     let status = format!("{code} {}", reason(code));
     if canvas.is_narrow {
-        let way = lane(&[(from.x - 14.0, from.y), (14.0, from.y), (14.0, user.y), (32.0, user.y)]);
+        let way = lane(&[(from.x - 16.0, from.y), (14.0, from.y), (14.0, user.y), (32.0, user.y)]);
         let cue = canvas.trip(kind, &[&way]);
         let center = at(canvas.w - 14.0 - width_of(&status) / 2.0, 13.0);
         canvas.front.from(cue, &mut |svg| pill(svg, tone, center, &status));

@@ -100,7 +100,7 @@ impl Layout {
                 hub: at(w / 2.0, 106.0),
                 radius: 44.0,
                 kubectl: at(58.0, 22.0),
-                watchers: watchers([at(58.0, 106.0), at(w - 58.0, 106.0), at(w - 58.0, 22.0)]),
+                watchers: watchers([at(58.0, 106.0), at(w - 68.0, 106.0), at(w - 68.0, 22.0)]),
                 size: 17.0,
                 is_stacked: true,
             };
@@ -181,7 +181,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, it: &Database, since: Option<u64>) {
     let first = first.max(it.transfers.len().saturating_sub(TRANSFERS_MAX));
     let mut timed: Vec<(&Transfer, Cue)> = Vec::new();
     for (index, transfer) in it.transfers.iter().enumerate() {
-        canvas.play_if(index >= first);
+        canvas.play_if(index >= first && !(canvas.is_step && is_bookkeeping(it, transfer)));
         timed.push((transfer, play(canvas, &layout, transfer)));
     }
     let writes = timed.iter().filter(|it| is_write(it.0)).map(|(write, cue)| (*write, cue.end()));
@@ -200,6 +200,20 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, it: &Database, since: Option<u64>) {
     lid(canvas, &layout, it, &writes);
     programs(canvas, &layout, &timed);
     key_to_lanes(canvas, &layout);
+}
+
+/// Returns whether a transfer is of a program's write that changed nothing of what its row says,
+/// such as a condition. A lesson's step leaves it out, since its caption cannot explain it.
+fn is_bookkeeping(it: &Database, transfer: &Transfer) -> bool {
+    let mut before = it.rows[transfer.row].first.as_ref().map(|it| &it.0);
+    for write in it.transfers.iter().filter(|it| it.row == transfer.row) {
+        let TransferKind::Write(value) = &write.kind else { continue };
+        if write.revision == transfer.revision {
+            return before == Some(value) && write.program != Some(Location::Terminal);
+        }
+        before = Some(value);
+    }
+    false
 }
 
 fn play(canvas: &mut Canvas<'_>, layout: &Layout, transfer: &Transfer) -> Cue {
@@ -345,16 +359,27 @@ fn programs(canvas: &mut Canvas<'_>, layout: &Layout, playing: &[(&Transfer, Cue
         svg.from(transfers().next().map_or(Cue::Future, acts), &mut |svg| {
             program(svg, Icon::Program(symbol), center, layout.size, true);
         });
-        let title = name(own, lang).unwrap_or_default();
+        let host = transfers().find_map(|it| match &it.0.program {
+            Some(Location::Part(host, Part::Kubelet)) => Some(host),
+            _ => None,
+        });
+        let title = match host.filter(|_| !is_narrow || is_tall) {
+            Some(host) => fitted(&texts::kubelet_of(host).plain(lang), 114.0),
+            None => name(own, lang).unwrap_or_default().to_owned(),
+        };
+        let title = title.as_str();
+        let mut events = transfers().filter(|it| !is_write(it.0)).peekable();
         let mut note = at(center.x - layout.size - 52.0, center.y + 27.0);
         if is_narrow {
             svg.centered("bold ink", center.x, center.y + layout.size + 11.0, title);
             note = at(center.x, center.y + layout.size + 30.0);
+            let heard = events.peek().map_or(Cue::Future, |it| it.1.end());
+            let role = if is_tall { role[lang] } else { "" };
+            svg.until(heard, &mut |svg| svg.centered("", note.x, note.y - 4.0, role));
         } else {
             svg.right("bold ink", center.x - layout.size - 8.0, center.y - 9.0, title);
             svg.right("", center.x - layout.size - 8.0, center.y + 7.0, role[lang]);
         }
-        let mut events = transfers().filter(|it| !is_write(it.0)).peekable();
         while let Some((event, cue)) = events.next() {
             let text = match is_narrow && !is_tall {
                 true => event.revision.to_string(),

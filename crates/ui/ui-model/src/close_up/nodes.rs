@@ -59,6 +59,7 @@ impl Layout {
         let drum = Rect::new(w - drum_width - 10.0, top + 6.0, drum_width, plane.h - 10.0);
         let radius = if is_narrow && !is_tall { 24.0 } else { 44.0 };
         let hub = match is_narrow {
+            true if is_tall => at(left + 56.0, plane.bottom() - radius - 12.0),
             true => at((left + drum.x) / 2.0 - 8.0, plane.bottom() - radius - 12.0),
             false => at(drum.x - 160.0, plane.bottom() - 58.0),
         };
@@ -99,10 +100,8 @@ impl Layout {
 
     /// Returns where the words of a write to etcd stand, if they have room.
     fn message(&self, canvas: &Canvas<'_>) -> Option<Point> {
-        match canvas.is_narrow {
-            false => Some(at((self.hub.x + self.radius + self.drum.x) / 2.0, self.hub.y + 18.0)),
-            true => canvas.is_tall.then(|| at(self.hub.x + 52.0, self.hub.y - self.radius - 18.0)),
-        }
+        let middle = (self.hub.x + self.radius + self.drum.x) / 2.0;
+        (!canvas.is_narrow || canvas.is_tall).then(|| at(middle, self.hub.y + 20.0))
     }
 }
 

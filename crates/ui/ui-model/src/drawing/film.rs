@@ -191,7 +191,7 @@ impl Canvas<'_> {
             Cue::Past if self.keeps_trails => (0, None),
             _ => return,
         };
-        let way = joined(legs);
+        let way = Lane::joined(&legs.iter().copied().cloned().collect::<Vec<Lane>>());
         let pointed = legs.len() - usize::from(ending != Ending::Arrow);
         self.trails.push(Trail {
             kind,
@@ -208,24 +208,6 @@ impl Canvas<'_> {
             source: None,
         });
     }
-}
-
-/// Joins stretches into one way. Between two it runs straight on a little, so that its bends lie
-/// beneath the program that it passes.
-fn joined(legs: &[&Lane]) -> Lane {
-    const OVERSHOOT: f64 = 14.0;
-    let beyond = |from: Point, to: Point| {
-        let share = OVERSHOOT / Lane(vec![from, to]).length().max(1.0);
-        Point::new(to.x + (to.x - from.x) * share, to.y + (to.y - from.y) * share)
-    };
-    let mut points: Vec<Point> = Vec::new();
-    for leg in legs {
-        if let ([.., from, to], [start, next, ..]) = (points.as_slice(), leg.0.as_slice()) {
-            points.extend([beyond(*from, *to), beyond(*next, *start)]);
-        }
-        points.extend(&leg.0);
-    }
-    Lane(points)
 }
 
 /// How a trail ends.

@@ -81,6 +81,7 @@ impl Canvas<'_> {
             self.back.path("wire bad broken", &lane.path());
             return marks::sign(&mut self.front, "bad", marks::CROSS, lane.at(1.0));
         };
+        self.back.path("halo", &lane.path());
         self.back.arrow(modifiers, &lane);
         if !layout.has_plugs(plane, master) {
             return;

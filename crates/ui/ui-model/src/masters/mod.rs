@@ -64,12 +64,13 @@ pub fn draw(view: &MastersView, layout: &Layout, acting: &[Location], lang: Lang
     let marks =
         (0..layout.machines.len()).filter_map(|at| Some(disc(layout.health_mark(at)?, 9.0)));
     let title = Rect::new(layout.plane.x, layout.plane.y, 130.0, 24.0);
+    let laptop = disc(layout.kubectl, 21.0);
     let texts = canvas.back.texts.into_iter().chain(canvas.front.texts);
     Layers {
         back: canvas.back.markup,
         road: canvas.road.markup,
         front: canvas.front.markup,
-        obstacles: texts.chain(parts).chain(seats).chain(marks).chain([title]).collect(),
+        obstacles: texts.chain(parts).chain(seats).chain(marks).chain([title, laptop]).collect(),
     }
 }
 

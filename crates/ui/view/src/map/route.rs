@@ -77,7 +77,7 @@ impl Lane {
 
     /// Joins lanes that end at the API server and start from it. Each goes on straight for a while,
     /// so that the bend lies beneath its disc.
-    pub(super) fn joined(legs: &[Self]) -> Self {
+    pub fn joined(legs: &[Self]) -> Self {
         const BENEATH: f64 = 22.0;
         let mut points: Vec<Point> = Vec::new();
         for leg in legs {
@@ -170,6 +170,11 @@ impl Hub {
         self.to_etcd.h > self.to_etcd.w
     }
 
+    /// Returns whether a stacked map has a band above etcd for the workers' lanes and for labels.
+    pub(super) fn is_roomy(&self) -> bool {
+        self.is_stacked() && self.to_etcd.h > 30.0
+    }
+
     /// Returns the lane from a program to the API server.
     pub fn write_from(&self, location: &Location, program: &Program) -> Lane {
         let Program { disc, wire, .. } = *program;
@@ -217,9 +222,14 @@ impl Hub {
         let is_left = start.x < middle(self.server).x;
         let is_on_node =
             !matches!(location, Location::Part(_, Part::Scheduler | Part::Controllers));
-        let side = if is_left == is_on_node { -LANE_GAP } else { LANE_GAP };
+        let goes_around = is_on_node && self.is_roomy();
+        let side = if is_left == is_on_node && !goes_around { -LANE_GAP } else { LANE_GAP };
         let rise = if is_on_node { 6.0 } else { LANE_GAP };
         let mut lane = write.moved(side, -rise);
+        // Around etcd it keeps to the inside, and so never crosses the write lane.
+        for corner in lane.0.iter_mut().filter(|it| goes_around && it.y < self.trunk.y) {
+            corner.y += rise + LANE_GAP;
+        }
         if let [first, second, ..] = &mut lane.0[..] {
             // The lane is shifted along its first stretch too, and must still reach the disc.
             *first = toward(*first, *second, if is_on_node { -3.0 } else { -4.0 });

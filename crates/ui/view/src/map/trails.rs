@@ -166,10 +166,9 @@ impl Measures {
         match beat.kind {
             BeatKind::Write | BeatKind::Watch | BeatKind::Missed if self.hub.is_stacked() => {
                 let aside = width / 2.0 + 24.0;
-                vec![
-                    point(etcd.x + aside - 8.0, etcd.y + 4.0),
-                    point(etcd.x - aside - 14.0, etcd.y - 3.0),
-                ]
+                let low = self.hub.to_etcd.bottom() - 6.0;
+                let left = if self.hub.is_roomy() { low + 2.0 } else { etcd.y - 3.0 };
+                vec![point(etcd.x + aside - 8.0, low), point(etcd.x - aside - 4.0, left)]
             }
             BeatKind::Write => around(point(etcd.x + 5.0, etcd.y), &[16.0, 34.0]),
             BeatKind::Watch | BeatKind::Missed => {
@@ -181,7 +180,12 @@ impl Measures {
             }
             BeatKind::Refused | BeatKind::Request | BeatKind::Reply => {
                 let middle = self.hub.write_from(&beat.program, program).at(0.5);
-                [around(middle, &[-16.0, 16.0]), around(etcd, &[16.0])].concat()
+                // On a stacked map, words below the API server would seem to be etcd's.
+                let last = match self.hub.is_stacked() {
+                    true => point(middle.x - width / 2.0 - 22.0, middle.y - 12.0),
+                    false => point(etcd.x, etcd.y + 16.0),
+                };
+                [around(middle, &[-16.0, 16.0]), vec![last]].concat()
             }
             BeatKind::Call => {
                 program.call().map(|it| around(it.at(0.5), &[-15.0, 42.0])).unwrap_or_default()

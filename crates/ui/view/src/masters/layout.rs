@@ -133,6 +133,9 @@ impl Bands {
             bands.make_room_for_logs(is_narrow);
         } else if is_narrow {
             bands.0[Band::Room as usize] = bands.height(Band::Room).max(NARROW_ROOM);
+            // Narrow masters have small programs and no plugs, which leaves room for the lanes.
+            let freed = bands.limit(Band::Hub, 50.0) + bands.limit(Band::Plugs, 16.0);
+            bands.0[Band::Balancer as usize] += freed;
         }
         bands
     }
@@ -147,6 +150,13 @@ impl Bands {
             freed += std::mem::replace(&mut self.0[band as usize], height) - height;
         }
         self.0[Band::Drum as usize] = (self.height(Band::Drum) + freed).max(LOG_MIN);
+    }
+
+    /// Makes a band at most this high. Returns the height that this frees.
+    fn limit(&mut self, band: Band, height: f64) -> f64 {
+        let freed = (self.height(band) - height).max(0.0);
+        self.0[band as usize] -= freed;
+        freed
     }
 
     const fn height(&self, band: Band) -> f64 {

@@ -65,7 +65,9 @@ impl Layout {
     pub fn health_mark(&self, at: usize) -> Option<Point> {
         let machine = &self.machines[at];
         let aside = if self.detail == Detail::Full { 0.0 } else { machine.hub.w / 2.0 + 10.0 };
-        Some(Point::new(machine.hub.centre().x + aside, self.balancer?.y))
+        // Without plugs, it has room to keep clear of the first lane.
+        let rise = if self.detail == Detail::Full { 0.0 } else { 4.0 };
+        Some(Point::new(machine.hub.centre().x + aside, self.balancer?.y - rise))
     }
 
     /// Returns the box of the load balancer's name: on its lower edge, behind the last cable or
@@ -100,7 +102,7 @@ impl Layout {
         let x = points[points.len() - 1].x;
         points.push(Point::new(x, lane));
         let Some(master) = cable.master else {
-            points.push(Point::new(x + 26.0, lane));
+            points.push(Point::new(x + if self.is_narrow { 14.0 } else { 26.0 }, lane));
             return Lane(points);
         };
         let [socket, inlet] = self.socket(plane, client, master);
@@ -199,9 +201,11 @@ impl Layout {
             (Part::Apiserver, _) => Some(self.store_wire(here)),
             (_, Some(program)) if own == *part => {
                 let [from, to] = [here, there].map(|at| self.machines[at].seats[program]);
-                let side = (to.x - from.x).signum();
-                let end = Point::new(to.centre().x - side * (to.w / 2.0 + 8.0), to.centre().y);
-                (here != there).then(|| Lane(vec![from.centre(), end]))
+                // Straight across, it would run through the other Lease.
+                let above = self.machines[here].room.y - 4.0;
+                let [start, end] = [from, to].map(|it| it.centre().x);
+                let way = [(start, from.y), (start, above), (end, above), (end, to.y - 7.0)];
+                (here != there).then(|| Lane(way.map(|(x, y)| Point::new(x, y)).into()))
             }
             (_, Some(program)) => Some(self.program_wire(here, program)),
             _ => None,

@@ -48,7 +48,13 @@ pub fn draw(
             let beside = [1.0, -1.0].into_iter().flat_map(|side| {
                 on_way(0.0).map(|it| Point::new(it.x + side * (width / 2.0 + 14.0), it.y))
             });
-            ASIDE.into_iter().flat_map(on_way).chain(beside).collect()
+            // A write that hangs has its words beside the drum, if they do not fit below it.
+            let end = way.at(1.0);
+            let reach = (layout.machines[0].drum.w + width) / 2.0 + 2.0;
+            let at_drum = [(0.0, 8.0), (reach, -22.0), (-reach, -22.0)]
+                .map(|(dx, dy)| Point::new(end.x + dx, end.y + dy));
+            let at_drum = at_drum.into_iter().filter(|_| beat.kind == BeatKind::Stuck);
+            at_drum.chain(ASIDE.into_iter().flat_map(on_way)).chain(beside).collect()
         };
         placer.place(Label { is_pill: true, ..Label::of(beat, lang) }, &places);
     }

@@ -86,8 +86,8 @@ pub fn message_trails(
     let millis = TRIP / haste.max(1);
     let mut trails = Vec::new();
     for (message, resting) in messages.iter().zip(places) {
-        let end = |share| layout.message((message.from, message.to), share);
-        let [from, to] = [layout.seat(message.from), end(1.15)];
+        let from = layout.seat(message.from);
+        let to = arrival(layout, message);
         let trail = |way: Vec<Point>, half: usize| half_trail(message, &Lane(way), half, millis);
         match message.id {
             MessageId::UnderWay(_) => trails.push(trail(vec![from, resting.place], 0)),
@@ -104,6 +104,18 @@ pub fn message_trails(
         }
     }
     trails
+}
+
+/// Returns where a message has arrived: at the rim of a disc, or just before a card or the client.
+fn arrival(layout: &RingLayout, message: &RaftMessage) -> Point {
+    const CLEARANCE: f64 = 18.0;
+    let route = (message.from, message.to);
+    let before = layout.message(route, 1.15);
+    if layout.is_compact || message.to == CLIENT {
+        return before;
+    }
+    let way = Lane(vec![layout.seat(message.to), before]);
+    way.at((layout.member.0 / 2.0 + CLEARANCE) / way.length().max(1.0))
 }
 
 /// Returns a running trail along a part of a message's way. Part 1 ends at the receiver.

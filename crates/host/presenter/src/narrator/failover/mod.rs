@@ -322,7 +322,8 @@ impl Narrator {
         let former = lease.map(|it| std::mem::replace(&mut it.holder, at.into()) as u8);
         let beat = written.zip(former.filter(|it| *it != at)).map(|((id, record), former)| {
             let from = vec![it.on_master(former, part)];
-            Reading { id, record, ..it }.beat(BeatKind::Lease, &heir, from, ["", ""])
+            let label = [texts::SCHEDULERS_LEASE, texts::CONTROLLERS_LEASE][program];
+            Reading { id, record, ..it }.beat(BeatKind::Lease, &heir, from, label)
         });
         let failover =
             Failover::on(it.master_name(at), Event::LeaseTaken(part), Vec::from_iter(beat));

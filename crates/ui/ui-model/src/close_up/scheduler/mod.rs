@@ -13,7 +13,7 @@ use crate::drawing::film::{Canvas, Cue, Ending};
 use crate::drawing::shapes::{
     HEXAGON, Icon, at, chassis, cube, lane, pill, program, sheet, verdict,
 };
-use crate::drawing::svg::{Svg, fitted, wrapped};
+use crate::drawing::svg::{Svg, fitted, width_of, wrapped};
 use columns::{Column, fold};
 
 /// The usual width of a bin, and the least height of a block.
@@ -74,7 +74,9 @@ impl Layout {
     fn new(canvas: &Canvas<'_>, placement: &Placement, columns: &[Column<'_>]) -> Self {
         let left = if canvas.is_narrow { 6.0 } else { 150.0 };
         let pitch = ((canvas.w - left - 2.0) / columns.len().max(1) as f64).min(150.0);
-        let top = if canvas.is_narrow { 58.0 } else { 44.0 };
+        // A tall picture has room for the block at its true size above the nodes.
+        let head = if canvas.is_tall { 124.0 } else { 34.0 };
+        let top = if canvas.is_narrow { head + 24.0 } else { 44.0 };
         let floor = canvas.h - if placement.selector.is_empty() { 84.0 } else { 104.0 };
         let scale = [0, 1].map(|resource| {
             let largest = columns.iter().map(|it| it.node.allocatable[resource]).max();
@@ -84,7 +86,7 @@ impl Layout {
             (placement.requests[it] as f64 * scale[it]).clamp(BLOCK_MIN, floor - top - 12.0)
         });
         let home = match canvas.is_narrow {
-            true => at(50.0, 34.0),
+            true => at(50.0, head),
             false => at(75.0, (block[0].max(block[1]) + 14.0).clamp(44.0, 110.0)),
         };
         let bin = (pitch / 2.0 - 7.0).min(BIN);
@@ -209,10 +211,10 @@ fn block(svg: &mut Svg, layout: &Layout, placement: &Placement, cue: Cue, way: [
 fn panel(canvas: &mut Canvas<'_>, layout: &Layout, it: &Placement, bound: Cue, left_out: usize) {
     let Canvas { w, h, lang, is_narrow, .. } = *canvas;
     let home = layout.home;
-    let (x, y) = if is_narrow { (116.0, 14.0) } else { (28.0, home.y + 36.0) };
+    let (x, y) = if is_narrow { (116.0, home.y - 20.0) } else { (28.0, home.y + 36.0) };
     let has_selector = !it.selector.is_empty() && !is_narrow;
     let plane = match is_narrow {
-        true => Rect::new(2.0, 2.0, 228.0, 52.0),
+        true => Rect::new(2.0, 2.0, 228.0, home.y + 18.0),
         false => Rect::new(8.0, 4.0, 134.0, y + if has_selector { 50.0 } else { 26.0 }),
     };
     canvas.back.rect("plane", plane, 12.0);
@@ -240,7 +242,7 @@ fn panel(canvas: &mut Canvas<'_>, layout: &Layout, it: &Placement, bound: Cue, l
         svg.left("bold part", x + 15.0, y + 31.0, &fitted(&it.selector, 96.0));
     }
     let more = if left_out > 0 { texts::more_nodes(left_out).plain(lang) } else { String::new() };
-    svg.right("", w - 6.0, if is_narrow { 50.0 } else { 8.0 }, &more);
+    svg.right("", w - 6.0, if is_narrow { home.y + 16.0 } else { 8.0 }, &more);
     if !is_narrow {
         program(svg, Icon::Program("scheduler"), at(28.0, h - 26.0), 17.0, false);
         svg.left("bold ink", 52.0, h - 26.0, orrery_i18n::map::SCHEDULER[lang]);
@@ -265,14 +267,14 @@ fn refusal(canvas: &mut Canvas<'_>, layout: &Layout, message: &str, cue: Cue) {
 
 /// Names the grey of the bins, and the parts of the scores.
 fn legend(canvas: &mut Canvas<'_>, placement: &Placement, scored: Option<Cue>) {
-    let Canvas { h, lang, is_narrow, .. } = *canvas;
+    let Canvas { h, lang, is_narrow, is_tall, .. } = *canvas;
     let (x, mut y, step) = if is_narrow { (238.0, 9.0, 14.0) } else { (12.0, h - 62.0, -17.0) };
     let mut key = |svg: &mut Svg, look: &str, name: &str| {
         svg.rect(look, Rect::new(x, y - 5.0, 11.0, 10.0), 2.0);
         svg.left("soft", x + 16.0, y, name);
         y += step;
     };
-    if !is_narrow || scored.is_none() {
+    if !is_narrow || is_tall || scored.is_none() {
         key(&mut canvas.front, "reserved", texts::RESERVED[lang]);
     }
     canvas.front.from(scored.unwrap_or(Cue::Future), &mut |svg| {
@@ -332,7 +334,11 @@ fn node(
     svg.from(cues.judged, &mut |svg| verdict(svg, !is_out, at(room.right() - 9.0, corner)));
     let mut y = room.bottom() + 12.0;
     if !placement.selector.is_empty() {
-        let look = if node.label == placement.selector { "bold part" } else { "" };
+        let look = match node.verdict {
+            _ if node.label == placement.selector => "bold part",
+            Err(Obstacle::Label) if cues.judged != Cue::Future => "bold bad",
+            _ => "",
+        };
         let label = if node.label.is_empty() { texts::NO_LABEL[lang] } else { &node.label };
         svg.centered(look, x, y, &fitted(label, width));
         y += 18.0;
@@ -359,7 +365,11 @@ fn node(
 fn score(svg: &mut Svg, placement: &Placement, node: &Candidate, bar: Rect, cue: Cue, lang: Lang) {
     let Ok(scores) = &node.verdict else { return };
     let best = placement.nodes.iter().filter_map(Candidate::score).max().unwrap_or(0).max(1);
-    let total = texts::score(node.score().unwrap_or(0)).plain(lang);
+    let sum = node.score().unwrap_or(0);
+    let parts: Vec<String> = scores.iter().map(ToString::to_string).collect();
+    let total = Some(format!("{} = {sum}", parts.join(" + ")))
+        .filter(|it| parts.len() > 1 && width_of(it) <= bar.w)
+        .unwrap_or_else(|| texts::score(sum).plain(lang));
     svg.from(cue, &mut |svg| svg.centered("bold ink", bar.centre().x, bar.y - 10.0, &total));
     svg.grow(cue, at(bar.x, bar.y), "0,1", &mut |svg| {
         let mut x = bar.x;

@@ -33,7 +33,7 @@ pub(super) fn play(canvas: &mut Canvas<'_>, layout: &Layout<'_>, view: &NetworkV
     canvas.enter("forward");
     let matched = canvas.beat(900.0);
     let passed = leg(canvas, &forwarded, has_failed);
-    addresses(canvas, layout, journey, [(left, &sent), (passed, &forwarded)]);
+    let first = addresses(canvas, layout, journey, [(left, &sent), (passed, &forwarded)]);
     canvas.enter("reply");
     let origin = client.filter(|_| journey.entry == Entry::Pod).map_or(layout.user, |it| it.1);
     let is_good = match journey.outcome {
@@ -47,6 +47,10 @@ pub(super) fn play(canvas: &mut Canvas<'_>, layout: &Layout<'_>, view: &NetworkV
     let kind = if is_good { BeatKind::Reply } else { BeatKind::Timeout };
     for way in back.iter().filter(|_| !has_failed) {
         cue = canvas.trip(kind, &[way]);
+    }
+    // The rules undo their rewriting, so the reply comes from the address that was called.
+    if let Some(center) = first.filter(|_| !has_failed) {
+        canvas.front.from(cue, &mut |svg| pill(svg, "now", center, &journey.dialed));
     }
     let badge = at((origin.x - 20.0).max(10.0), origin.y - 18.0);
     canvas.front.from(cue.end(), &mut |svg| verdict(svg, is_good, badge));
@@ -123,13 +127,13 @@ fn beside(way: &Lane) -> Lane {
     Lane(way.0.iter().rev().map(|it| at(it.x + BESIDE, it.y + BESIDE * 0.8)).collect())
 }
 
-/// Draws the address on each stretch. One that was rewritten is struck out.
+/// Draws the address on each stretch. One that was rewritten is struck out. Returns its place.
 fn addresses(
     canvas: &mut Canvas<'_>,
     layout: &Layout<'_>,
     journey: &Journey,
     legs: [(Cue, &Vec<Lane>); 2],
-) {
+) -> Option<Point> {
     let [(left, sent), (passed, forwarded)] = legs;
     let width = canvas.w;
     let inside = |center: Point, text: &str| {
@@ -143,6 +147,7 @@ fn addresses(
     };
     let half = pill_box(layout.user, dialed).w / 2.0;
     let first = sent.first().filter(|_| !dialed.is_empty() && journey.entry != Entry::Ingress);
+    let mut struck = None;
     if let Some(way) = first {
         let center = match journey.entry {
             Entry::Pod => at(way.0[0].x + 14.0, way.at(1.0).y + 22.0),
@@ -153,11 +158,12 @@ fn addresses(
         let replaced = if rewritten == dialed { Cue::Future } else { passed };
         canvas.front.between(left, replaced, &mut |svg| pill(svg, "now", center, dialed));
         canvas.front.from(replaced, &mut |svg| pill(svg, "cable struck", center, dialed));
+        struck = (rewritten != dialed).then_some(center);
     }
     // Within one node, an address that stays is written once.
     let is_repeated = rewritten == dialed && first.is_some() && forwarded.len() == 1;
     let Some(way) = forwarded.first().filter(|_| !rewritten.is_empty() && !is_repeated) else {
-        return;
+        return struck;
     };
     // A packet that is addressed to a pod keeps its source too, which is the point of its picture.
     let source = layout.place(&journey.client).filter(|_| layout.is_direct);
@@ -172,6 +178,7 @@ fn addresses(
             pill(svg, "now", center, rewritten)
         });
     });
+    struck
 }
 
 fn look_up(canvas: &mut Canvas<'_>, layout: &Layout<'_>, journey: &Journey, from: Point) {
