@@ -191,7 +191,8 @@ pub async fn start(seed: u64, examples: String) -> Option<Remote> {
 }
 
 /// Waits for a text: `examples` without the lessons, `lessons` with their titles and summaries, or
-/// the field `descriptions` that `kubectl explain` prints.
+/// the field `descriptions` that `kubectl explain` prints. `firstExamples` is `examples`, or empty
+/// if the first paint can do without them.
 pub async fn text(name: &str) -> Option<String> {
     download(name).await?.as_string()
 }

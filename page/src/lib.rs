@@ -139,7 +139,7 @@ feature_context! {
 ///
 /// `orrery.unmount()` is for tests: it removes the page, but cancels none of its timers.
 pub async fn start() {
-    let examples = engine::text("examples").await;
+    let examples = engine::text("firstExamples").await;
     let Some(body) = document().body() else { return };
     let mounted = mount_with(body, examples);
     let unmount = Closure::once_into_js(move || drop(mounted));

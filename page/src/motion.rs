@@ -9,7 +9,6 @@ use crate::derived::memo;
 use crate::dom;
 use orrery_view::beat::BeatKind;
 use orrery_view::geometry::Point;
-use orrery_view::map::route::Lane;
 use orrery_view::map::trails::{Drawing, Label, Trail};
 
 /// The distance between the dots of a watch event's trail.
@@ -95,7 +94,8 @@ fn trail(trail: Memo<Option<Trail>>) -> AnyView {
 /// A message that travels in real time, and so leaves no trail.
 pub struct Flight {
     pub kind: BeatKind,
-    pub way: Lane,
+    pub from: Point,
+    pub to: Point,
     /// The time that it takes, and how much of that has passed.
     pub millis: f64,
     pub elapsed: f64,
@@ -105,13 +105,17 @@ pub struct Flight {
 
 /// Renders a traveller that can be pressed.
 pub fn flight(flight: Flight, on_click: Box<dyn Fn()>) -> AnyView {
-    let Flight { kind, way, millis, elapsed, is_lost, name } = flight;
+    let Flight { kind, from, to, millis, elapsed, is_lost, name } = flight;
+    let style = format!(
+        "--time:{millis:.0}ms;--delay:-{elapsed:.0}ms;--from:{:.0}px,{:.0}px;--to:{:.0}px,{:.0}px",
+        from.x, from.y, to.x, to.y
+    );
     let tone = if is_lost { BeatKind::Refused } else { kind };
     view! {
         <button
             type="button"
             class=format!("motion__traveller motion__flight motion__label--{}", tone.slug())
-            style=format!("--time:{millis:.0}ms;--delay:-{elapsed:.0}ms;--way:path('{}')", way.path())
+            style=style
             tabindex="-1"
             aria-label=name
             on:click=move |_| on_click()

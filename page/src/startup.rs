@@ -21,7 +21,7 @@ feature_context! {
 #[derive(Clone)]
 pub struct FirstCluster {
     pub seed: u64,
-    /// The bundle of examples, without the lessons.
+    /// The bundle of examples, without the lessons; empty if the page has started without it.
     pub examples: String,
     /// Whether it is the cluster of a first visit, of which the build has a preview.
     pub is_default: bool,
@@ -75,7 +75,11 @@ async fn provide_descriptions(cx: StartupContext) {
 async fn connect(cx: StartupContext, first: FirstCluster) {
     engine::prefetch();
     let has_recorded_lesson = cx.workspace.get_untracked().is_some();
-    let examples = first.examples + &engine::text("lessons").await.unwrap_or_default();
+    let manifests = match first.examples.is_empty() {
+        true => engine::text("examples").await.unwrap_or_default(),
+        false => first.examples,
+    };
+    let examples = manifests + &engine::text("lessons").await.unwrap_or_default();
     match Library::parse(&examples) {
         Ok(_) if has_recorded_lesson => {}
         // The Learn view and a lesson's summary need no engine.

@@ -85,11 +85,11 @@ fn is_in_first_visit(name: &str) -> bool {
 }
 
 /// Returns whether the embed of the rollout's figure, one of the longest recordings, downloads a
-/// file. It needs neither the first cluster nor its story.
+/// file. It needs neither the first cluster, nor its story, nor the examples.
 fn is_in_recorded_lesson(name: &str) -> bool {
     let is_for_page =
         !name.starts_with("lazy/") && !name.ends_with(".bin") || name.ends_with(".css");
-    is_in_first_visit(name) && is_for_page
+    is_in_first_visit(name) && is_for_page && !name.starts_with("examples-")
         || name.ends_with("/deployment-rollout.bin")
         || name.ends_with("/glossary.ko.md.txt")
 }

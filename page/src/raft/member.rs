@@ -162,13 +162,15 @@ fn tag(cx: RaftContext, at: usize) -> Option<String> {
         let has_voted =
             |it: &&RaftMember| it.term == member.term && it.vote.as_ref() == Some(&member.name);
         let voters = raft.members.iter().filter(has_voted).count();
+        let is_settled = |it: &RaftMember| leads(it) && it.log.committed == it.log.last;
         match (member.role, member.busy) {
             (RaftRole::Candidate | RaftRole::PreCandidate, _) if member.runs => {
                 let yes = member.votes.iter().filter(|(_, granted)| *granted).count();
                 let kind = if member.role == RaftRole::PreCandidate { "PreVote · " } else { "" };
                 Some(kind.to_owned() + &raft::votes(yes, raft.quorum()).text(lang))
             }
-            // Without the logs, what the disk does is not the subject.
+            // Without the logs, only an election is the subject, until its winner has committed.
+            _ if !has_logs && raft.members.iter().any(is_settled) => None,
             (RaftRole::Leader, _) if !has_logs && voters >= raft.quorum() => {
                 Some(raft::votes(voters, raft.quorum()).text(lang))
             }
@@ -200,7 +202,7 @@ fn Timer(
         Some(format!("{}%", 100 - percent))
     });
     view! {
-        <span class="member__share" aria-hidden="true">{move || share.get()}</span>
+        <span class="member__share" class:member__share--late=late aria-hidden="true">{move || share.get()}</span>
         <svg class="member__timer" class:member__timer--late=late class:member__timer--full=is_full aria-hidden="true">
             <rect class="member__track" width="100%" height="100%" rx="50%"/>
             <rect

@@ -16,7 +16,6 @@ use orrery_i18n::{Lang, raft};
 use orrery_view::flight::{FlightKind, SEEN};
 use orrery_view::format::columns;
 use orrery_view::geometry::Point;
-use orrery_view::map::route::Lane;
 use orrery_view::map::trails::Drawing;
 use orrery_view::raft::{
     CLIENT, Pose, RaftMessage, Resting, RingLayout, beat_kind, message_trails, resting_places,
@@ -76,7 +75,8 @@ fn flying(
     let total = SEEN.as_secs_f64() * 1000.0;
     let flight = Flight {
         kind: beat_kind(message),
-        way: Lane(vec![at(0.0), at(end)]),
+        from: at(0.0),
+        to: at(end),
         millis: total * end,
         elapsed: total * progress,
         is_lost: message.lost,

@@ -7,13 +7,13 @@ import { after, stories } from "./stories.mjs";
 /** @import { Playground } from "./playground.mjs" */
 
 const CPU_SLOWDOWN = 4;
-const WEB = "$ kubectl create deployment web --image=nginx:1.27 --replicas=30\n$ kubectl expose deployment web --port=80";
-const FAILOVER = `wait 20s\n${WEB}\nwait 20s\n$ etcdctl move-leader 1\n$ traffic start web\nwait 5s\npower off master-1\nwait 60s`;
+const WEB = "$ kubectl create deployment web --image=nginx:1.27 --replicas=30";
+const FAILOVER = `wait 20s\n${WEB}\nwait 20s\n$ etcdctl move-leader 1\nwait 5s\npower off master-1\nwait 30s`;
 
 /** The link of each benchmark's story: scaling to 30 pods, and five masters that lose their leader. */
 export const beatBenchmarks = {
   "beat-frame-p95": after(stories.scale, 20),
-  "masters-beat-frame-p95": link(`cluster teaching\nmasters 5\nseed 7\n${FAILOVER}\n`),
+  "masters-beat-frame-p95": link(`cluster kubeadm\nmasters 5\nnodes 3\nseed 7\n${FAILOVER}\n`),
 };
 
 /**
@@ -47,8 +47,6 @@ export function measureBeats(playground, name) {
   /** @type {any} The untyped `visit` takes any subset of its options. */
   const options = { hash: beatBenchmarks[name], motion: "no-preference", waitFor: "#step-through" };
   return playground.visit(options, async (/** @type {Page} */ page) => {
-    // With users, the page opens on the App view.
-    await page.locator(".header__view", { hasText: "Cluster" }).click();
     const devtools = await page.context().newCDPSession(page);
     await devtools.send("Emulation.setCPUThrottlingRate", { rate: CPU_SLOWDOWN });
     const spent = (await page.evaluate(timeBeats)).toSorted((a, b) => a - b);

@@ -4,7 +4,7 @@ crate::texts! {
     MAJORITY = "Majority", "과반 유지";
     NO_MAJORITY = "No majority", "과반 없음";
     needs(needed: usize) = "etcd needs {needed}", "etcd에 {needed}개 필요";
-    needs_copies(count: usize) = "needs {count} on disk", "사본 {count}개 필요";
+    needs_copies(count: usize) = "{count} must confirm", "확인 {count}개 필요";
     CONFIRMED = "Confirmed", "확인된 사본";
     IS_MAJORITY = "Majority", "과반";
     NOT_YET = "Not yet", "과반 전";

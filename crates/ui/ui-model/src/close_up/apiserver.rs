@@ -102,7 +102,15 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, request: &Request) {
     if matches!(request.effect, Effect::Stored(_) | Effect::Uncertain) {
         let goal = if canvas.is_narrow { (etcd.x, etcd.y - 19.0) } else { (etcd.x - 30.0, etcd.y) };
         stored = canvas.trip(kind, &[&lane(&[(last.x, last.y), goal])]).end();
-        last = etcd;
+        let beside = if canvas.is_narrow { at(9.0, 0.0) } else { at(0.0, 11.0) };
+        let short = if canvas.is_narrow { at(0.0, 22.0) } else { at(42.0, 0.0) };
+        let back = [
+            (goal.0 + beside.x, goal.1 + beside.y),
+            (last.x + beside.x + short.x, last.y + beside.y + short.y),
+        ];
+        if request.code.is_some_and(|it| it < 400) {
+            canvas.trip(BeatKind::Reply, &[&lane(&back)]);
+        }
     }
     store(canvas, request, etcd, stored);
     respond(canvas, request, &layout, last);
@@ -233,7 +241,7 @@ fn store(canvas: &mut Canvas<'_>, request: &Request, etcd: Point, cue: Cue) {
     });
 }
 
-/// Draws the response, from as far as the request got, and what the server said.
+/// Draws the response, from the last gate that the request reached, and what the server said.
 fn respond(canvas: &mut Canvas<'_>, request: &Request, layout: &Layout, from: Point) {
     let Some(code) = request.code else { return };
     let user = layout.user;

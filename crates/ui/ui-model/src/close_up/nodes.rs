@@ -54,7 +54,8 @@ impl Layout {
             (false, true) => (76.0, 2.0, h),
             (false, false) => (140.0, 2.0, h),
         };
-        let plane = Rect::new(left, top, w - left - 4.0, foot - 116.0 - top);
+        let plane =
+            Rect::new(left, top, w - left - 4.0, foot - top - if is_tall { 140.0 } else { 116.0 });
         let drum_width = if is_narrow { 190.0 } else { 210.0 };
         let drum = Rect::new(w - drum_width - 10.0, top + 6.0, drum_width, plane.h - 10.0);
         let radius = if is_narrow && !is_tall { 24.0 } else { 44.0 };
@@ -77,7 +78,7 @@ impl Layout {
     /// Returns the way from a node's kubelet to the API server.
     fn uplink(&self, node: usize) -> Lane {
         let Point { x, y } = self.kubelet(node);
-        let bus = self.rooms[0].y - 12.0;
+        let bus = (self.plane.bottom() + self.rooms[0].y) / 2.0;
         let goal = self.hub.x + if node == 0 { -9.0 } else { 9.0 };
         lane(&[(x, y - 14.0), (x, bus), (goal, bus), (goal, self.hub.y + self.radius + 5.0)])
     }

@@ -76,7 +76,12 @@ impl Canvas<'_> {
     fn cable(&mut self, client: usize, cable: Cable, count: usize) {
         let Self { plane, layout, .. } = *self;
         let lane = layout.cable(plane, client, cable);
-        let modifiers = if cable.is_broken { "bad broken" } else { "cable" };
+        // Where cables have no plugs to tell them apart, those that work recede.
+        let modifiers = match (cable.is_broken, layout.detail) {
+            (true, _) => "bad broken",
+            (false, Detail::Legend) => "off",
+            (false, _) => "cable",
+        };
         let Some(master) = cable.master else {
             self.back.path("wire bad broken", &lane.path());
             return marks::sign(&mut self.front, "bad", marks::CROSS, lane.at(1.0));

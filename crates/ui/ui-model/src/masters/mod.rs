@@ -58,6 +58,9 @@ pub fn draw(view: &MastersView, layout: &Layout, acting: &[Location], lang: Lang
         .machines
         .iter()
         .flat_map(|it| [it.hub, it.chassis, it.crest(), it.discs[0], it.discs[1]]);
+    // A drum with a log has room for a label between its texts.
+    let drums = layout.machines.iter().map(|it| it.drum).filter(|_| view.entry.is_none());
+    let parts = parts.chain(drums);
     let seats = view.plane.leases.iter().enumerate().filter_map(|(program, lease)| {
         Some(layout.machines[lease.as_ref()?.holder].seats[program])
     });

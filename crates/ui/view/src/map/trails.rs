@@ -191,13 +191,15 @@ impl Measures {
                 program.call().map(|it| around(it.at(0.5), &[-15.0, 42.0])).unwrap_or_default()
             }
             BeatKind::Conclusion | BeatKind::Wait => {
-                let aside = point(disc.x + (program.disc.w + width) / 2.0 + 6.0, disc.y);
+                let reach = (program.disc.w + width) / 2.0 + 6.0;
+                let outward = reach.copysign(disc.x - middle(self.hub.server).x);
                 vec![
                     below(33.0),
                     below(28.0),
                     point(disc.x, program.disc.y - 12.0),
+                    point(disc.x + outward, disc.y),
                     below(52.0),
-                    aside,
+                    point(disc.x - outward, disc.y),
                 ]
             }
             _ => Vec::new(),

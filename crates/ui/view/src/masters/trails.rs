@@ -11,7 +11,7 @@ use crate::subject::{Location, Part};
 /// The shares of a way at which its label may stand, the best first, and its offsets from there.
 const ALONG: [f64; 7] = [0.5, 0.35, 0.65, 0.2, 0.8, 0.05, 0.95];
 const TOWARDS_END: [f64; 7] = [0.95, 0.9, 0.85, 0.8, 0.75, 0.7, 0.65];
-const ASIDE: [f64; 5] = [0.0, -20.0, 20.0, -36.0, 36.0];
+const ASIDE: [f64; 7] = [0.0, -20.0, 20.0, -36.0, 36.0, -46.0, -56.0];
 
 /// Returns what to draw. No label covers one of the `obstacles`.
 pub fn draw(
@@ -54,7 +54,10 @@ pub fn draw(
             let at_drum = [(0.0, 8.0), (reach, -22.0), (-reach, -22.0)]
                 .map(|(dx, dy)| Point::new(end.x + dx, end.y + dy));
             let at_drum = at_drum.into_iter().filter(|_| beat.kind == BeatKind::Stuck);
-            at_drum.chain(ASIDE.into_iter().flat_map(on_way)).chain(beside).collect()
+            // On a short way, the words would hide all of it.
+            let is_short = way.length() < width + 24.0;
+            let near = ASIDE.into_iter().skip(usize::from(is_short)).flat_map(on_way);
+            at_drum.chain(near).chain(beside).collect()
         };
         placer.place(Label { is_pill: true, ..Label::of(beat, lang) }, &places);
     }

@@ -129,7 +129,7 @@ fn spread(count: usize, size: (f64, f64), margins: [f64; 3], aspect_max: f64) ->
     let free = ((size.0 - 2.0 * side).max(0.0), (size.1 - top - bottom).max(0.0));
     let height = free.1.min(free.0).min(HEIGHT_MAX);
     // A triangle looks like one only if it is not much wider than high.
-    let aspect_max = if count <= 3 { aspect_max * 0.75 } else { aspect_max };
+    let aspect_max = if count <= 3 { aspect_max * 0.95 } else { aspect_max };
     let width = free.0.min(height * aspect_max);
     let seats = || (0..count).map(|at| seat(at, count));
     // Returns a coordinate's place within the ring's extent, from -0.5 to 0.5.

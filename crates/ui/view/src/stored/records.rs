@@ -135,6 +135,22 @@ impl<'a> Records<'a> {
         ends
     }
 
+    /// Draws one or two records side by side, with their names. Returns whether those have room.
+    pub(super) fn draw_row(&self, cx: Context, area: Rect, out: &mut Vec<Figure>) -> bool {
+        let w = (area.w / self.places as f64).min(NAMED_WIDTHS[1]).floor();
+        if self.places > 2 || w < NAMED_WIDTHS[0] || area.h < 2.0 * LINE - 2.0 {
+            return false;
+        }
+        // A single hexagon stands below its owner's arrow.
+        let single = (area.middle() - 13.0).min(area.right() - w);
+        let left = if self.places == 1 { single } else { area.middle() - w };
+        for (at, pod) in self.pods.iter().enumerate() {
+            let rect = Rect::new(left.floor() + at as f64 * w, area.y, w, area.h.min(2.0 * LINE));
+            out.push(named(cx, pod, rect));
+        }
+        true
+    }
+
     /// Draws the records without names, each as a button if it is large enough.
     pub(super) fn draw_grid(
         &self,

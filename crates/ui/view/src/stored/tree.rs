@@ -226,11 +226,7 @@ fn draw_down(
     if count > 0 {
         let top = descend(sheet).y;
         let records = Records::of(&[workload], workload.room_for_pods());
-        if count == 1 && workload.room_for_pods() == 1 {
-            // The record's hexagon stands below the arrow, and its name beside it.
-            let x = area.middle() - 13.0;
-            let line = Rect::new(x, top, area.right() - x, area.bottom() - top);
-            records.draw(cx, workload, Rect { h: line.h.min(2.0 * LINE), ..line }, out);
+        if records.draw_row(cx, Rect { y: top, h: area.bottom() - top, ..area }, out) {
             return;
         }
         let height = (area.bottom() - top).min(if count > 6 { f64::MAX } else { ROW });

@@ -86,7 +86,7 @@ fn ways(layout: &Layout<'_>, journey: &Journey) -> [Vec<Lane>; 2] {
             sent.push(lane(&[(user.x, user.y), (x, user.y), (x, from.y), (from.x - 22.0, from.y)]));
         }
         (Some((own, from)), met) => {
-            sent.push(lane(&[(from.x, from.y - 17.0), (from.x, own.rules.bottom() + 5.0)]));
+            sent.push(lane(&[(from.x, from.y - 25.0), (from.x, own.rules.bottom() + 5.0)]));
             sent.extend(met.filter(|it| it.room != own.room).map(|it| across(layout, own, it)));
         }
         // A pod that is gone, on a node that is not known, has no place to send from.
@@ -190,9 +190,9 @@ fn look_up(canvas: &mut Canvas<'_>, layout: &Layout<'_>, journey: &Journey, from
         (false, _) => {
             let is_first = from.x - dns.x < 190.0;
             let y = if is_first { dns.y - 4.0 } else { layout.bus + 16.0 };
-            let [start, end] = [from.x - 26.0, dns.x + 78.0];
+            let [start, end] = [from.x - 34.0, (dns.x + 78.0).min(from.x - 34.0)];
             let points = [
-                (from.x - 18.0, from.y - 4.0),
+                (from.x - 29.0, from.y - 4.0),
                 (start, from.y - 4.0),
                 (start, y),
                 (end, y),
