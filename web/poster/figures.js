@@ -11,7 +11,7 @@ Object.assign(globalThis, {
         "The control plane decides what runs where, and the workers run the pods. `kubectl` talks only to the API server.",
         "컨트롤 플레인은 무엇을 어디에서 실행할지 결정하고, 워커는 파드를 실행합니다. `kubectl`은 API 서버하고만 통신합니다.",
       ],
-      steps: 6,
+      steps: 7,
       isRecorded: true,
     },
     "command-to-pod": {
@@ -44,8 +44,8 @@ Object.assign(globalThis, {
         "스케줄러 내부",
       ],
       about: [
-        "A node is two bins, and `web` is a block the size of its requests: 1 CPU. What other pods reserve is taken, even if unused.",
-        "노드는 통 두 개, `web`은 요청량(CPU 1개)만 한 블록입니다. 다른 파드가 예약한 양은 쓰지 않아도 차지합니다.",
+        "A node is two bins, CPU and memory. `web` requests a block of each: 1 CPU and 1.5Gi. What others reserve is taken, even if unused.",
+        "노드는 CPU와 메모리라는 통 두 개이고, `web`은 요청량(CPU 1개, 1.5Gi)만 한 블록입니다. 다른 파드가 예약한 양은 쓰지 않아도 차지합니다.",
       ],
       steps: 4,
       isRecorded: true,
@@ -68,10 +68,10 @@ Object.assign(globalThis, {
         "etcd 내부",
       ],
       about: [
-        "One counter, the revision, numbers every write, also to the keys not drawn. Each row shows the number of its latest.",
-        "리비전이라는 카운터 하나가 생략된 키까지 모든 쓰기에 번호를 붙입니다. 각 행에는 마지막 쓰기의 번호가 있습니다.",
+        "etcd stores your new ConfigMap under one key, and numbers that write: its revision. Whoever watches ConfigMaps hears of it.",
+        "etcd는 새 컨피그맵을 키 하나에 저장하고, 그 쓰기에 리비전 번호를 붙입니다. 컨피그맵을 watch하는 곳에는 이벤트가 갑니다.",
       ],
-      steps: 6,
+      steps: 5,
       isRecorded: true,
     },
     "kubelet-start": {
@@ -95,7 +95,7 @@ Object.assign(globalThis, {
         "Every 10 seconds each kubelet sends a heartbeat. The ring is how long the control plane will wait for node-1’s next.",
         "kubelet은 10초마다 하트비트를 보냅니다. 고리는 컨트롤 플레인이 node-1의 다음 하트비트를 기다리는 시간입니다.",
       ],
-      steps: 4,
+      steps: 5,
       isRecorded: true,
     },
     "deployment-rollout": {
@@ -167,7 +167,7 @@ Object.assign(globalThis, {
         "With master-1 off, two of three members are still a majority. Press Next, or switch any master off or on.",
         "master-1이 꺼져도 멤버 3개 중 2개는 과반입니다. 다음을 누르거나 아무 마스터나 끄고 켜 보세요.",
       ],
-      steps: 7,
+      steps: 8,
       isRecorded: true,
     },
     "write-through-raft": {
@@ -188,7 +188,7 @@ Object.assign(globalThis, {
         "하트비트 한 번",
       ],
       about: [
-        "m3 has the crown: it is the leader. The ring around each follower is its election timer. A follower whose timer runs out tries to become the leader.",
+        "m3 is the leader. The ring around a follower is its election timer: when it runs out, that follower tries to lead.",
         "왕관이 있는 m3이 리더입니다. 팔로워를 둘러싼 고리는 선출 타이머입니다. 타이머가 만료된 팔로워는 스스로 리더가 되려고 합니다.",
       ],
       steps: 6,
@@ -200,10 +200,10 @@ Object.assign(globalThis, {
         "첫 리더 선출",
       ],
       about: [
-        "Each member waits for a leader, for a random one to two seconds. m3’s timer ran out first, so it asks in a PreVote whether it could win.",
-        "멤버는 각자 1~2초 사이에서 무작위로 정한 시간만큼 리더를 기다립니다. m3의 타이머가 가장 먼저 만료되어, 사전 투표(PreVote)로 당선 가능성을 확인합니다.",
+        "Each member waits for a leader, for a random one to two seconds. The ring is its timer, and that of m3 has almost run out.",
+        "멤버는 각자 1~2초 사이에서 무작위로 정한 시간만큼 리더를 기다립니다. 고리가 그 타이머이고, m3의 타이머는 거의 끝났습니다.",
       ],
-      steps: 5,
+      steps: 6,
       isRecorded: true,
     },
   },

@@ -45,6 +45,10 @@ pub fn picture(cx: MastersContext, size: RwSignal<(f64, f64)>, fold: Callback<()
             lang,
         )
     });
+    // Only a step has a subject. While time runs, every wire keeps its strength.
+    let subject = distinct(move || {
+        store.motion.with(|it| Some(it.running.as_ref().or(it.done.last())?.kind.slug()))
+    });
     let markup = move |read: fn(&Layers) -> &String| {
         let markup = distinct(move || read(&layers.get()).clone());
         move || markup.get()
@@ -66,7 +70,7 @@ pub fn picture(cx: MastersContext, size: RwSignal<(f64, f64)>, fold: Callback<()
         texts::summary(leader, view.plane.quorum.present, view.plane.quorum.voters).plain(lang)
     };
     view! {
-        <div class="drawing masters" style=style role="group" aria-label=summary>
+        <div class="drawing masters" data-subject=move || subject.get() style=style role="group" aria-label=summary>
             <svg class="drawing__layer" aria-hidden="true" inner_html=markup(|it| &it.back)></svg>
             <svg class="drawing__layer" aria-hidden="true" inner_html=markup(|it| &it.road)></svg>
             {motion::layer(drawing.into(), NodeRef::new())}

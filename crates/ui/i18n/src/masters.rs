@@ -28,6 +28,7 @@ crate::texts! {
     STANDBY = "standby", "대기";
     WAITING = "waiting", "만료 대기";
     EXPIRED = "expired", "만료";
+    HEALTH_CHECK = "Health check", "헬스 체크";
     HEARTBEAT = "Heartbeat", "하트비트";
 
     NO_POWER = "no power", "전원 꺼짐";

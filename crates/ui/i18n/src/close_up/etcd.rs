@@ -14,7 +14,7 @@ crate::texts! {
 
     REVISION = "revision", "리비전";
     LATEST_WRITE = "latest write", "마지막 쓰기";
-    hidden(count: u32, size: &str) = "{count} more keys · {size} in all", "그 외 키 {count}개 · 전체 {size}";
+    hidden(count: u32, size: &str) = "{count} keys hidden · {size} in all", "생략한 키 {count}개 · 전체 {size}";
     size(used: &str, quota: &str) = "{used} of {quota}", "{quota} 중 {used}";
     replicas(wanted: u32, ready: u32) = "{wanted} wanted, {ready} ready", "목표 {wanted}, 준비 {ready}";
     wanted(count: u32) = "{count} wanted", "목표 {count}";
@@ -27,7 +27,7 @@ crate::texts! {
     heard(revision: u64) = "heard of {revision}", "{revision} 수신";
     kubelet_of(node: &str) = "kubelet of {node}", "{node}의 kubelet";
     WATCHES_MANY = "watch most kinds", "대부분의 종류 watch";
-    WATCHES_PODS = "watches pods, more", "파드 등 watch";
+    WATCHES_PODS = "watches pods, etc.", "파드 등 watch";
     WATCHES_OWN = "watches its own pods", "자기 파드만 watch";
     WATCHES_SERVICES = "watches Services", "서비스 watch";
 }

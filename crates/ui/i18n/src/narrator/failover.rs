@@ -88,7 +88,7 @@ crate::texts! {
     CONTROLLERS_LEASE = "controllers’ Lease", "컨트롤러의 Lease";
     CHECK_PASSES = "check passes", "헬스 체크 통과";
     NEW_CONNECTION = "new connection", "새 연결";
-    STILL_HELD = "still held", "아직 점유 중";
+    STILL_HELD = "must wait", "대기";
     NO_ANSWER = "no answer", "응답 없음";
     NO_SERVER = "no server", "서버 없음";
     error(code: u16) = "error {code}", "오류 {code}";

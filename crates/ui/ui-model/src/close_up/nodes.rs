@@ -421,7 +421,9 @@ fn machine(
             Rect::new(center.x - width / 2.0, bounds.y + 3.0, width, 59.0),
             7.0,
         );
-        svg.centered("bold lost", center.x, bounds.y + 13.0, texts::STILL_RUNS[lang]);
+        let named = format!("{} {}", pod.mark.name, texts::STILL_RUNS[lang]);
+        let words = if width_of(&named) <= width { &named } else { texts::STILL_RUNS[lang] };
+        svg.centered("bold lost", center.x, bounds.y + 13.0, words);
     });
     let appears = if index == 1 { cues.replaced.end() } else { Cue::Past };
     svg.from(appears, &mut |svg| {

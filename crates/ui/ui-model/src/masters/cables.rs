@@ -28,7 +28,7 @@ impl Canvas<'_> {
         }
         if plane.kubectl.is_none() && layout.balancer.is_some() {
             let idle = Cable { master: None, is_broken: false, is_direct: false };
-            self.back.arrow("cable", &layout.cable(plane, 0, idle));
+            self.back.path("wire cable dotted", &layout.cable(plane, 0, idle).path());
         }
         let Point { x, y } = layout.kubectl;
         laptop(&mut self.front, layout.kubectl);
@@ -79,14 +79,14 @@ impl Canvas<'_> {
         // Where cables have no plugs to tell them apart, those that work recede.
         let modifiers = match (cable.is_broken, layout.detail) {
             (true, _) => "bad broken",
-            (false, Detail::Legend) => "off",
-            (false, _) => "cable",
+            (false, Detail::Legend) => "off of-client",
+            (false, _) => "cable of-client",
         };
         let Some(master) = cable.master else {
             self.back.path("wire bad broken", &lane.path());
             return marks::sign(&mut self.front, "bad", marks::CROSS, lane.at(1.0));
         };
-        self.back.path("halo", &lane.path());
+        self.back.path("halo of-client", &lane.path());
         self.back.arrow(modifiers, &lane);
         if !layout.has_plugs(plane, master) {
             return;

@@ -14,7 +14,7 @@ mod workers;
 use orrery_i18n::{Lang, map, masters as texts};
 use orrery_view::geometry::{Point, Rect};
 use orrery_view::masters::layout::{Detail, Layout, disc};
-use orrery_view::masters::{ControlPlane, MastersView};
+use orrery_view::masters::{ControlPlane, MastersView, Program};
 use orrery_view::subject::Location;
 
 use crate::drawing::svg::{self, Anchor, Svg};
@@ -58,12 +58,15 @@ pub fn draw(view: &MastersView, layout: &Layout, acting: &[Location], lang: Lang
         .machines
         .iter()
         .flat_map(|it| [it.hub, it.chassis, it.crest(), it.discs[0], it.discs[1]]);
-    // A drum with a log has room for a label between its texts.
-    let drums = layout.machines.iter().map(|it| it.drum).filter(|_| view.entry.is_none());
-    let parts = parts.chain(drums);
+    let parts = parts.chain(layout.machines.iter().map(|it| it.drum));
     let seats = view.plane.leases.iter().enumerate().filter_map(|(program, lease)| {
         Some(layout.machines[lease.as_ref()?.holder].seats[program])
     });
+    let waits = view.plane.masters.iter().zip(&layout.machines).flat_map(|(master, machine)| {
+        let seats = master.programs.into_iter().zip(machine.seats);
+        seats.filter(|it| it.0 == Program::Waiting).map(|it| it.1)
+    });
+    let seats = seats.chain(waits);
     let marks =
         (0..layout.machines.len()).filter_map(|at| Some(disc(layout.health_mark(at)?, 9.0)));
     let title = Rect::new(layout.plane.x, layout.plane.y, 130.0, 24.0);
@@ -130,14 +133,12 @@ impl Canvas<'_> {
         let Some(leader) = plane.leader else { return };
         for at in (0..count).filter(|at| plane.is_led(*at)) {
             let wire = layout.peer_wire(leader, at);
-            self.back.arrow("gold strong", &wire);
+            self.back.arrow("gold strong of-leader", &wire);
             let is_far = leader.abs_diff(at) > 1 && count > 3;
             // A followed entry is the only message shown.
             if self.view.entry.is_none() && wire.length() > 30.0 {
-                marks::heart(
-                    &mut self.front,
-                    wire.at(if is_far { 1.0 - 44.0 / wire.length() } else { 0.46 }),
-                );
+                let center = wire.at(if is_far { 1.0 - 44.0 / wire.length() } else { 0.46 });
+                self.front.group(r#"class="drawing__pulse""#, &mut |svg| marks::heart(svg, center));
             }
         }
     }
@@ -151,6 +152,10 @@ impl Canvas<'_> {
             false if layout.detail == Detail::Full => return,
             false => vec![(Key::Heartbeat, texts::HEARTBEAT[lang]), (Key::Lease, "Lease")],
         };
+        // With the programs' keys, the column is full.
+        if !has_logs && layout.detail == Detail::ShortNames && layout.balancer.is_some() {
+            keys.push((Key::Check, texts::HEALTH_CHECK[lang]));
+        }
         if layout.detail == Detail::Legend {
             keys.push((Key::Program("scheduler"), map::SCHEDULER[lang]));
             keys.push((Key::Program("controllers"), map::CONTROLLERS_SHORT[lang]));
@@ -174,6 +179,7 @@ impl Canvas<'_> {
 enum Key {
     Heartbeat,
     Lease,
+    Check,
     Program(&'static str),
     Routine,
     Entry,
@@ -187,6 +193,7 @@ impl Key {
                 svg.oval("solid lease", disc(at, 8.0));
                 svg.shape("mark", marks::KEY, at, 11.0);
             }
+            Self::Check => marks::sign(svg, "ok", marks::CHECK, at),
             Self::Program(name) => svg.glyph("icon part", name, at, 15.0),
             Self::Routine => logs::hairlines(svg, Rect::new(at.x - 8.0, at.y - 4.0, 16.0, 9.0)),
             Self::Entry => {

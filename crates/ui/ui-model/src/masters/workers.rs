@@ -130,12 +130,17 @@ impl Canvas<'_> {
         }
         let Point { x: start, y } = self.layout.users;
         let bend = self.layout.places[0].room.x - 8.0;
+        // Among several workloads, the first pod may not be one that is called.
+        let mut slots = loads.iter().flat_map(|it| &it.pods).map(|it| it.slot);
+        let first = slots.next();
+        let is_mixed = slots.any(|it| Some(it) != first);
+        let end = if is_mixed { place.chassis.bottom() + 4.0 } else { place.chassis.y - 4.0 };
         let points = [
             (start + 16.0, y),
             (bend, y),
             (bend, self.layout.road),
             (x, self.layout.road),
-            (x, place.chassis.y - 4.0),
+            (x, end),
         ];
         let lane = Lane(points.map(|(x, y)| Point::new(x, y)).into());
         let tone = if loads.iter().any(|it| it.is_failing) { "bad" } else { "ok" };

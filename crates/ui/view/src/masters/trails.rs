@@ -51,7 +51,7 @@ pub fn draw(
             // A write that hangs has its words beside the drum, if they do not fit below it.
             let end = way.at(1.0);
             let reach = (layout.machines[0].drum.w + width) / 2.0 + 2.0;
-            let at_drum = [(0.0, 8.0), (reach, -22.0), (-reach, -22.0)]
+            let at_drum = [(0.0, 16.0), (reach, -22.0), (-reach, -22.0)]
                 .map(|(dx, dy)| Point::new(end.x + dx, end.y + dy));
             let at_drum = at_drum.into_iter().filter(|_| beat.kind == BeatKind::Stuck);
             // On a short way, the words would hide all of it.

@@ -137,6 +137,12 @@ pub(super) fn line(cx: Context, object: &StoredObject, is_terse: bool, rect: Rec
     if line.fixed_width() + name_width > rect.w {
         line = Line::of(cx, object, true);
     }
+    // A terse line that was stretched has room for the kind after all.
+    let kind = vec![cx.kind(object)];
+    let has_room = line.fixed_width() + name_width + width(&kind) <= rect.w;
+    if line.kind.is_empty() && !object.id.name.is_empty() && has_room {
+        line.kind = kind;
+    }
     let is_pod = matches!(object.detail, Detail::Pod { .. });
     let mut figure = Figure::of(cx, if is_pod { Role::Record } else { Role::Sheet }, object, rect);
     figure.activate(object.any(&|it| cx.is_active(it)));
