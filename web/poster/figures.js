@@ -191,7 +191,7 @@ Object.assign(globalThis, {
         "m3 is the leader. The ring around a follower is its election timer: when it runs out, that follower tries to lead.",
         "왕관이 있는 m3이 리더입니다. 팔로워를 둘러싼 고리는 선출 타이머입니다. 타이머가 만료된 팔로워는 스스로 리더가 되려고 합니다.",
       ],
-      steps: 6,
+      steps: 5,
       isRecorded: true,
     },
     "first-election": {

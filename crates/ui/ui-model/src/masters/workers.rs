@@ -130,11 +130,14 @@ impl Canvas<'_> {
         }
         let Point { x: start, y } = self.layout.users;
         let bend = self.layout.places[0].room.x - 8.0;
-        // Among several workloads, the first pod may not be one that is called.
+        // Among several workloads, the first pod may not be called, so the way ends at the node.
         let mut slots = loads.iter().flat_map(|it| &it.pods).map(|it| it.slot);
         let first = slots.next();
         let is_mixed = slots.any(|it| Some(it) != first);
-        let end = if is_mixed { place.chassis.bottom() + 4.0 } else { place.chassis.y - 4.0 };
+        let (x, end) = match is_mixed {
+            true => (place.chassis.x + 30.0, place.chassis.bottom() + 4.0),
+            false => (x, place.chassis.y - 4.0),
+        };
         let points = [
             (start + 16.0, y),
             (bend, y),
