@@ -41,17 +41,17 @@ test("every recording steps to its end and back without the engine", async () =>
 });
 
 test("a command leaves a recording at its first, a middle and its last step", async () => {
-  for (const [step, pods] of [[1, "1"], [3, "2"], [8, "1"]]) {
+  for (const [step, values] of [[1, "blue"], [4, "green default-scheduler"], [7, "green other"]]) {
     const engine = hold(files.engineWasm);
     await playground.visit({ ...embedOf("etcd", { step, view: "placement,terminal" }), prepare: engine.prepare }, async (page) => {
       await page.locator(".inside").waitFor();
       const text = await heading(page);
-      await page.locator(".terminal__input").fill("echo pods: $(kubectl get deployment web -o jsonpath='{.spec.replicas}').");
+      await page.locator(".terminal__input").fill("echo found: $(kubectl get configmaps,pods -o jsonpath='{.items[*].data.color} {.items[*].spec.schedulerName}' | xargs).");
       await page.keyboard.press("Enter");
       await notice(page).waitFor();
-      await see(page, ".terminal__queued", "echo pods");
+      await see(page, ".terminal__queued", "echo found");
       engine.release();
-      await printed(page, `pods: ${pods}.`);
+      await printed(page, `found: ${values}.`);
       assert.equal(await notice(page).count(), 0);
       assert.equal(await heading(page), text);
     });

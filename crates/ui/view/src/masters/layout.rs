@@ -176,7 +176,7 @@ impl Bands {
 impl Layout {
     pub fn new((width, height): (f64, f64), contents: Contents) -> Self {
         /// A frame that is too low shrinks the picture this far, rather than hide the workers.
-        const SCALE_MIN: f64 = 0.65;
+        const SCALE_MIN: f64 = 0.62;
         let scale = (width / FULL_SIZE.0).min(height / FULL_SIZE.1).clamp(1.0, SCALE_MAX);
         let layout = Self::scaled((width, height), scale, contents);
         match (height - 2.0) / layout.bounds.h {
