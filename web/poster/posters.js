@@ -1962,7 +1962,7 @@ Object.assign(globalThis, {
       ],
       steps: 7,
       view: "placement",
-      map: "3.2.0.1.1.1",
+      map: "3.2.0.1.1",
       isRecorded: true,
     },
     "losing-the-majority": {
@@ -1976,7 +1976,7 @@ Object.assign(globalThis, {
       ],
       steps: 8,
       view: "placement",
-      map: "3.3.0.1.1.1-0",
+      map: "3.3.0.1.1-0",
       isRecorded: true,
     },
     "write-through-raft": {

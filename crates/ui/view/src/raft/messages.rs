@@ -60,10 +60,16 @@ pub fn resting_places(
         let clear = (h + height) / 2.0 + 1.0;
         let beside = [height, -height, clear + below, -clear - ABOVE]
             .map(|dy| Point::new(usual.x, (usual.y + dy).max(height)));
+        // On a short, steep way it has room only outside the ring.
+        let middle = layout.seat(0).x;
+        let reach = (width / 2.0).min(middle - (usual.x - middle).abs() - width / 2.0).max(0.0);
+        let outside = [0.0, -height, -1.5 * height]
+            .map(|dy| Point::new(usual.x + reach.copysign(usual.x - middle), usual.y + dy));
         let free = [usual]
             .into_iter()
             .chain(others)
             .chain(beside)
+            .chain(outside)
             .find(|at| boxed(*at).x >= 0.0 && !taken.iter().any(|it| it.overlaps(&boxed(*at))));
         taken.extend(free.map(boxed));
         Resting { id: message.id, place: free.unwrap_or(usual), is_named: free.is_some() }
