@@ -47,6 +47,21 @@ fn assert_fits(what: &str, draw: &dyn Fn(Screen<'_>) -> Film) -> Vec<String> {
 }
 
 #[test]
+fn a_node_that_affinity_rules_out_is_not_said_to_lack_a_label() {
+    let term = r#"{"key":"kubernetes.io/hostname","operator":"NotIn","values":["node-1"]}"#;
+    let terms = format!(r#"{{"nodeSelectorTerms":[{{"matchExpressions":[{term}]}}]}}"#);
+    let required = format!(r#"{{"requiredDuringSchedulingIgnoredDuringExecution":{terms}}}"#);
+    let overrides = format!(r#"{{"spec":{{"affinity":{{"nodeAffinity":{required}}}}}}}"#);
+    let mut page = Page::new();
+    page.run_for(&format!("kubectl run a --image=nginx --overrides='{overrides}'"), 3);
+    page.perform(Intent::ZoomComponent(Component::Scheduler));
+    let view = page.component.clone().unwrap();
+    for words in assert_fits("affinity", &|screen| close_up::film(&view, None, screen)) {
+        assert!(words.contains("Labels") && !words.contains("Lacks"), "{words}");
+    }
+}
+
+#[test]
 fn forty_nodes_thirty_endpoints_and_long_names_fold_and_say_so() {
     let mut page = Page::after_script("cluster kubeadm\nnodes 40\n");
     page.run_for(&format!("kubectl create deployment {NAME} --image=nginx --replicas=30"), 30);

@@ -11,7 +11,7 @@ const REASONS_MAX: usize = 3;
 /// A node, and the number of nodes that it stands for.
 pub(super) struct Column<'a> {
     pub node: &'a Candidate,
-    pub count: usize,
+    count: usize,
     has_worker: bool,
 }
 

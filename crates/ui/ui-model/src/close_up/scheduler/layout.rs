@@ -100,10 +100,13 @@ impl Layout {
         count as usize
     }
 
-    pub(super) fn new(canvas: &Canvas<'_>, placement: &Placement, columns: &[Column<'_>]) -> Self {
-        let is_whole =
-            columns.iter().map(|it| it.count).sum::<usize>() >= placement.evaluated as usize;
-        let rows_foot = ROWS_FOOT + if is_whole { 0.0 } else { NOTE };
+    pub(super) fn new(
+        canvas: &Canvas<'_>,
+        placement: &Placement,
+        columns: &[Column<'_>],
+        left_out: usize,
+    ) -> Self {
+        let rows_foot = ROWS_FOOT + if left_out == 0 { 0.0 } else { NOTE };
         let Canvas { w, h, is_narrow, is_tall: has_rows, .. } = *canvas;
         let foot = if placement.selector.is_empty() { 40.0 } else { 60.0 };
         let area = match is_narrow {
@@ -153,7 +156,7 @@ impl Layout {
     }
 
     /// Returns the first width and height of what grows along a bin.
-    pub(super) const fn seed(&self) -> &'static str {
+    pub(super) const fn first_scale(&self) -> &'static str {
         if self.has_rows { "0,1" } else { "1,0" }
     }
 

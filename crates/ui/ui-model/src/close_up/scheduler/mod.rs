@@ -34,7 +34,8 @@ pub(super) fn sentence(placement: &Placement, lang: Lang) -> Message {
             node => texts::preempts(pod, node),
         };
     };
-    let others = nodes.iter().filter(|it| !it.is_chosen);
+    // Of equal rivals the first is named, since that one is drawn.
+    let others = nodes.iter().rev().filter(|it| !it.is_chosen);
     let (Some(rival), Ok(scores)) = (others.max_by_key(|it| it.score()), &winner.verdict) else {
         return texts::only_one(&winner.name, pod);
     };
@@ -65,7 +66,7 @@ fn with_unit(resource: usize, value: u64, room: f64) -> String {
 
 pub(super) fn draw(canvas: &mut Canvas<'_>, placement: &Placement) {
     let (columns, left_out) = fold(placement, Layout::capacity(canvas));
-    let layout = Layout::new(canvas, placement, &columns);
+    let layout = Layout::new(canvas, placement, &columns, left_out);
     canvas.enter("request");
     let asked = canvas.beat(900.0);
     canvas.enter("filter");
@@ -109,7 +110,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, placement: &Placement) {
     let resting = &mut |svg: &mut Svg| block(svg, Cue::Past, [home, home]);
     let last = hops.last().map_or(Cue::Future, |it| it.1.end());
     let origin = at(home[0].x, home[0].bottom());
-    canvas.front.until(first, &mut |svg| svg.grow(asked, origin, layout.seed(), resting));
+    canvas.front.until(first, &mut |svg| svg.grow(asked, origin, layout.first_scale(), resting));
     canvas.front.between(last, if chosen.is_some() { dropped } else { Cue::Future }, resting);
     let mut from = home;
     for (index, (hop, judged)) in hops.into_iter().enumerate() {

@@ -17,6 +17,9 @@ use crate::drawing::svg::{Svg, fitted, width_of, wrapped};
 /// The distance between two cubes of the pod's siblings.
 const CUBE: f64 = 16.0;
 const BAR: f64 = 14.0;
+/// The width of a score's bar in a row, and of that bar with the sum before it.
+const ROW_BAR: f64 = 88.0;
+const ROW_SCORE: f64 = ROW_BAR + 68.0;
 
 /// The beats of one node.
 #[derive(Clone, Copy)]
@@ -73,13 +76,18 @@ pub(super) fn draw(
         let text = fitted(&node.label, if layout.has_rows { 80.0 } else { rest.w - 20.0 });
         let width = if text.is_empty() { 0.0 } else { label_width(&text) };
         let x = if layout.has_rows { rest.x } else { rest.middle() - width / 2.0 };
-        label(svg, node, at(x, rest.centre().y), &text, cues.judged);
+        // A node that is scored has passed the filters, so its label can make room.
+        let is_in_the_way = layout.has_rows && rest.w - width < ROW_SCORE;
+        let gone = if is_in_the_way { cues.scored } else { Cue::Future };
+        svg.until(gone, &mut |svg| label(svg, node, at(x, rest.centre().y), &text, cues.judged));
         match layout.has_rows {
             true => take(&mut rest, width + 6.0),
             false => rest.y += 20.0,
         }
     }
-    svg.between(cues.judged, cues.scored, &mut |svg| words(svg, layout, node, rest, lang));
+    svg.between(cues.judged, cues.scored, &mut |svg| {
+        words(svg, layout, placement, node, rest, lang)
+    });
     score(svg, layout, placement, node, (rest, cues.scored), lang);
 }
 
@@ -122,10 +130,19 @@ fn label(svg: &mut Svg, node: &Candidate, start: Point, text: &str, judged: Cue)
 }
 
 /// Writes that the pod fits, or why it does not.
-fn words(svg: &mut Svg, layout: &Layout, node: &Candidate, area: Rect, lang: Lang) {
+fn words(
+    svg: &mut Svg,
+    layout: &Layout,
+    placement: &Placement,
+    node: &Candidate,
+    area: Rect,
+    lang: Lang,
+) {
+    // Node affinity has the same obstacle, and may object to a label that the node has.
+    let lacks_label = !placement.selector.is_empty() && node.label.is_empty();
     let (look, words) = match &node.verdict {
         Ok(_) => ("bold ok", texts::FITS[lang].to_owned()),
-        Err(Obstacle::Label) if node.label.is_empty() => ("bold bad", texts::NO_LABEL[lang].into()),
+        Err(Obstacle::Label) if lacks_label => ("bold bad", texts::NO_LABEL[lang].into()),
         Err(obstacle) => ("bold bad", texts::obstacle(obstacle).plain(lang)),
     };
     let lines = wrapped(&words, area.w + 4.0, 2);
@@ -155,7 +172,7 @@ fn score(
     let (middle, bar) = match layout.has_rows {
         // Bars of one width and start can be compared, whatever stands before them.
         true => {
-            let bar = Rect::new(area.right() - 88.0, y - BAR / 2.0, 88.0, BAR);
+            let bar = Rect::new(area.right() - ROW_BAR, y - BAR / 2.0, ROW_BAR, BAR);
             (bar.x - 4.0 - width_of(&total) / 2.0, bar)
         }
         false => (area.middle(), Rect::new(area.x + 2.0, y + 9.0, area.w - 4.0, BAR)),
@@ -205,7 +222,7 @@ fn bin(
     }
     let filled = layout.level_with_block(resource, node);
     let free = bin.span(filled, rim);
-    svg.grow(cues.scored, at(free.x, free.bottom()), layout.seed(), &mut |svg| {
+    svg.grow(cues.scored, at(free.x, free.bottom()), layout.first_scale(), &mut |svg| {
         svg.rect("free", free, 0.0);
     });
     let over = (sum + placement.requests[resource]).saturating_sub(node.allocatable[resource]);
