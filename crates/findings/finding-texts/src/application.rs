@@ -73,8 +73,10 @@ crate::texts! {
         "클러스터 복사본에서 ‘{label}’{을} 시험해 보았지만 해결되지 않았습니다.";
     not_tried(label: &str) = "The cluster is too busy to try “{label}” on a copy first.",
         "클러스터의 이벤트가 너무 많아 ‘{label}’{을} 복사본에서 미리 시험하지 못했습니다.";
+    first_remedied(count: usize) = "Only the first {count} problems have their buttons here. “Why” has those of the others.",
+        "여기에는 처음 {count}개 문제의 해결 버튼만 표시합니다. 나머지는 “원인 보기”를 누르면 나옵니다.";
     PROVIDES = "The button adds to the cluster:", "버튼을 누르면 다음을 클러스터에 추가합니다:";
-    OTHERWISE_PROVIDES = "Then correct it first. “Provide what is missing” adds:",
+    OTHERWISE_PROVIDES = "If so, correct it first. “Provide what is missing” adds:",
         "맞다면 이름부터 고치세요. “없는 것 모두 준비”는 다음을 추가합니다:";
     PROVIDES_AND_REPEATS = "The button adds the following, and repeats the command.",
         "버튼을 누르면 아래 항목을 추가하고 명령을 다시 실행합니다.";

@@ -105,14 +105,19 @@ pub(super) fn blocks(
     remedies: &mut Remedies,
 ) -> Vec<Block> {
     let Some(mut survey) = survey(ctx, manifests, is_system) else { return Vec::new() };
+    let mut withholds_remedies = false;
     for (at, problem) in survey.problems.iter_mut().enumerate() {
         // The list of needs may come last, and is nothing without its button.
         if at < REMEDIED_MAX || !problem.diagnosis.placeholders.is_empty() {
             remedies.vet(ctx, problem.subject.clone(), &mut problem.diagnosis);
         } else {
+            withholds_remedies |= !problem.diagnosis.remedies.is_empty();
             problem.diagnosis.remedies.clear();
         }
     }
+    survey
+        .notes
+        .extend(withholds_remedies.then(|| ctx.format(texts::first_remedied(REMEDIED_MAX))));
     let requests = failing_requests(ctx);
     let mut blocks = vec![Block::Headline(state(ctx, &survey, requests.is_some()))];
     let severe = survey.problems.partition_point(|it| it.diagnosis.state != State::NotReady);

@@ -354,6 +354,8 @@ fn among_a_hundred_problems_the_first_get_buttons_and_an_autoscaler_is_judged() 
     let problems = page.problems();
     assert!(problems.iter().any(|it| it.title.contains("requests none")), "{problems:?}");
     assert_eq!(problems.iter().filter(|it| it.buttons.len() > 1).count(), 6);
+    let says_so = |it: &Block| matches!(it, Block::Note(it) if it.starts_with("Only the first 6"));
+    assert!(page.application().blocks.iter().any(says_so));
 }
 
 #[test]
