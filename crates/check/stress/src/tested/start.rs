@@ -202,7 +202,7 @@ impl TestedWorkload {
 
     /// Words the present fault of the workload; empty if it has none.
     pub(crate) fn diagnosis(&self, driver: &Driver) -> Evidence {
-        let faults = [Lang::En, Lang::Ko].map(|lang| self.fault(driver, lang));
+        let faults = in_each(|lang| self.fault(driver, lang));
         let warning = || {
             let warnings = self.events(driver).filter(|it| it.reason == "FailedScheduling");
             let is_down = !self.census_of(driver, self.workload()).is_complete();

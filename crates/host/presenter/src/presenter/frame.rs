@@ -250,7 +250,7 @@ impl Presenter {
             self.derived.reviewer.recheck(cx, file, &mut self.out);
         }
         self.out.extend(self.derived.applied.update(&self.session));
-        let has_lesson = self.derived.player.is_some();
+        let has_lesson = self.has_lesson();
         if self.raft.is_open {
             let raft = self.derived.raft.update(cx, self.raft, has_lesson);
             self.out.push(Change::Raft(raft.into()));
