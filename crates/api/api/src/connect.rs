@@ -122,6 +122,8 @@ pub enum FromNode {
     Answer(u32, Arc<HttpResponse>),
     /// The next chunk of a streaming body.
     More(u32, Str),
+    /// The next chunk, in which the container's program declines what is not simulated.
+    Declining(u32, Str),
     /// The end of a streaming body.
     End(u32),
     /// Connection refused: nothing listens on the target port.

@@ -37,6 +37,8 @@ pub enum ToClient {
     Events(u32, List<WatchEvent>),
     /// Events of a watch over HTTP, with their serialized frames.
     Frames(u32, List<WatchEvent>, Str),
+    /// A chunk of a container's stream, in which its program declines what is not simulated.
+    Declining(u32, Str),
     /// The end of a watch, with its error if any.
     WatchClosed(u32, Option<Arc<Status>>),
 }

@@ -176,8 +176,7 @@ fn shared_values_are_charged_per_occurrence() {
     check(&format!("{longer}.map(x, {longer}).flatten() == []"));
     let text = format!("'{}'", "a".repeat(50_000));
     let error = run(&format!("{text}.replace('a', {text}, 50000) == ''"));
-    let too_large =
-        Err(orrery_sim::declined!("simulation limit exceeded: more than 32 MiB of data").into());
+    let too_large = Err("simulation limit exceeded: more than 32 MiB of data".into());
     assert_eq!(error, too_large);
     assert_eq!(run(&format!("{text}.split('').join({text})")), too_large);
     assert_eq!(run("'aa'.replace('a', 'b', -1) == 'bb'"), Ok(Val::Bool(true)));

@@ -77,6 +77,7 @@ impl<T: Clone> Client<T> {
         let (ToClient::Response(id, _)
         | ToClient::Events(id, _)
         | ToClient::Frames(id, ..)
+        | ToClient::Declining(id, _)
         | ToClient::WatchClosed(id, _)) = message;
         (id >> 24) as u8
     }
@@ -164,7 +165,7 @@ impl<T: Clone> Client<T> {
             ToClient::Events(id, events) => {
                 self.open.get(&id).map(|open| Inbound::Events(open.token.clone(), events))
             }
-            ToClient::Frames(id, _, text) => {
+            ToClient::Frames(id, _, text) | ToClient::Declining(id, text) => {
                 self.open.get(&id).map(|open| Inbound::Text(open.token.clone(), text))
             }
             ToClient::WatchClosed(id, status) => {

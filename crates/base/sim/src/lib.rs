@@ -9,8 +9,8 @@
 //!   `unshared` copies on write. Public signatures keep `Arc`.
 //! - `Map`, `VecMap` and `SharedSort` also limit monomorphization, and so the download.
 //! - `Memo` lets an etcd member or a watch cache reuse what another replica has computed.
-//! - `budget` bounds the interpreters, `support` reads the support tables, and `decline` marks a
-//!   program's message about what is not simulated.
+//! - `budget` bounds the interpreters, `support` reads the support tables, and a `Printout` says
+//!   whether a program declines something.
 //!
 //! Events are ordered by time, then by sequence number. Code derives a generator for each decision
 //! with `Rng::keyed`, `Rng::nth` or `Rng::at`. Five kinds of draw read a stream of their own in
@@ -20,12 +20,12 @@
 //! Invariant: nothing here reads a clock, a global or an unordered map.
 
 pub mod budget;
-pub mod decline;
 mod hash;
 mod log;
 mod map;
 mod memo;
 mod outbox;
+mod printout;
 mod queue;
 mod rng;
 mod shared;
@@ -40,6 +40,7 @@ pub use log::Log;
 pub use map::{Map, Set};
 pub use memo::Memo;
 pub use outbox::{Address, Causes, Effect, HostId, Outbox, RecordId};
+pub use printout::Printout;
 pub use queue::Queue;
 pub use rng::Rng;
 pub use shared::{Shared, unshared};

@@ -8,7 +8,7 @@
 use std::sync::Arc;
 
 use orrery_api::Str;
-use orrery_sim::{Map, Time, declined};
+use orrery_sim::{Map, Time};
 use orrery_userland::Files as _;
 use orrery_userland::files::{
     Entry, FileKind, FsError, VirtualFiles, absolute_path, check_limits, parent_dir,
@@ -27,9 +27,9 @@ const PROTECTED_DIRS: [&str; 4] = ["/etc", "/home", HOME, "/tmp"];
 
 /// Maximum total size of stored file contents, in bytes.
 const BYTES_MAX: u64 = 64 << 20;
-const DISK_FULL: FsError = FsError::Limit(declined!(
-    "No space left on device (simulation limit exceeded: more than 64 MiB of files)"
-));
+const DISK_FULL: FsError = FsError::Limit(
+    "No space left on device (simulation limit exceeded: more than 64 MiB of files)",
+);
 
 static EMPTY: Str = Str::new_static("");
 
@@ -441,15 +441,10 @@ mod tests {
         check("a", None);
         check("b/", None);
         check("/dev/null", Some(""));
-        let write = |name: &str| {
-            files
-                .clone()
-                .write(&files.path(name), FileKind::Text("".into()))
-                .map_err(FsError::message)
-        };
-        assert_eq!(write("x/y"), Err("No such file or directory"));
-        assert_eq!(write("b/y"), Err("Not a directory"));
-        assert_eq!(write("deep"), Err("Is a directory"));
+        let write = |name: &str| files.clone().write(&files.path(name), FileKind::Text("".into()));
+        assert_eq!(write("x/y"), Err(FsError::NotFound));
+        assert_eq!(write("b/y"), Err(FsError::NotDir));
+        assert_eq!(write("deep"), Err(FsError::IsDir));
         assert_eq!(write("deep/e"), Ok(()));
     }
 
@@ -480,7 +475,7 @@ mod tests {
     fn entry_count_and_total_size_are_bounded() {
         let mut files = Files::default();
         assert!(files.clone().put(&"a/".repeat(PATH_MAX), "".into()).is_err());
-        assert!(DISK_FULL.message().contains(&format!(" {} MiB", BYTES_MAX >> 20)));
+        assert!(DISK_FULL.printout().as_str().contains(&format!(" {} MiB", BYTES_MAX >> 20)));
         (0..2 * FILES_MAX).for_each(|at| _ = files.put(&format!("/tmp/{at}"), "".into()));
         assert!(files.entries.len() <= FILES_MAX);
         let large = Str::from("x".repeat(4 << 20));

@@ -8,11 +8,10 @@
 //! `capture` has the exact output of a command.
 //!
 //! `results` has what a command did. kubectl derives its part from its requests and their responses
-//! (`process::recorder`). `declined!` and `format_declined!` put a mark into a refusal, so that it
-//! survives the program's own error handling. The process that prints it removes the mark and
-//! notifies its `World`. A container's log and exec output keep that as a `Decline`, and the
-//! kubelet marks the stream's next message for kubectl. A stand-in for an HTTP response is
-//! `declined()`.
+//! (`process::recorder`). A refusal made with `declined!` is a `Printout`, whose cause survives
+//! the program's own error handling. The process that prints it notifies its `World`. A container's
+//! log and exec output keep that as a `Decline`, and the kubelet sends the stream's next chunk to
+//! kubectl as `Declining`. A stand-in for an HTTP response is `declined()`.
 
 pub mod capture;
 pub mod files;

@@ -9,11 +9,12 @@ use std::ops::Range;
 use std::vec;
 
 use orrery_api::{Key, Object, Resource, Str};
+use orrery_sim::Printout;
 
 /// Text with links to objects.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Text {
-    text: String,
+    text: Printout,
     links: Vec<Link>,
 }
 
@@ -40,11 +41,16 @@ impl Text {
     pub fn link(text: impl Into<String>, resource: Resource, namespace: impl Into<Str>) -> Self {
         let text = text.into();
         let link = Link { start: 0, end: text.len() as u32, resource, namespace: namespace.into() };
-        Self { links: vec![link], text }
+        Self { links: vec![link], text: text.into() }
     }
 
     /// Returns the plain text.
     pub fn as_str(&self) -> &str {
+        self.text.as_str()
+    }
+
+    /// Returns the plain text, with what it declines.
+    pub fn printout(&self) -> &Printout {
         &self.text
     }
 
@@ -55,7 +61,7 @@ impl Text {
 
     /// Returns the key of the object that one of this text's links refers to.
     pub fn linked(&self, link: &Link) -> Key {
-        let covered = &self.text[link.start as usize..link.end as usize];
+        let covered = &self.as_str()[link.start as usize..link.end as usize];
         // Names contain no slash, but may have a `kind/` prefix.
         let name = covered.rsplit('/').next().unwrap_or(covered);
         Key::new(&link.namespace, name)
@@ -67,8 +73,8 @@ impl Text {
 
     /// Appends `more`, including its links.
     pub fn push(&mut self, more: &Self) {
-        let shift = self.text.len() as u32;
-        self.text.push_str(&more.text);
+        let shift = self.as_str().len() as u32;
+        self.text.push(&more.text);
         self.links.extend(more.links.iter().map(|link| link.shifted(shift)));
     }
 
@@ -80,7 +86,7 @@ impl Text {
     /// Links the text from byte `start` to the end, which must end with the name of `object`.
     pub fn link_since(&mut self, start: usize, object: &Object) {
         let start = start as u32;
-        let end = self.text.len() as u32;
+        let end = self.as_str().len() as u32;
         let resource = object.resource();
         let namespace = object.meta().namespace.clone();
         self.links.push(Link { start, end, resource, namespace });
@@ -88,7 +94,7 @@ impl Text {
 
     /// Appends `count` spaces.
     pub fn pad(&mut self, count: usize) {
-        self.text.extend(std::iter::repeat_n(' ', count));
+        self.text.pad(count);
     }
 
     /// Returns this text with `more` appended.
@@ -100,7 +106,7 @@ impl Text {
 
     /// Returns the byte range of each line, excluding the newline.
     pub fn lines(&self) -> impl Iterator<Item = Range<usize>> {
-        self.text.split_inclusive('\n').scan(0, |start, piece| {
+        self.as_str().split_inclusive('\n').scan(0, |start, piece| {
             let line = *start..*start + piece.trim_end_matches('\n').len();
             *start += piece.len();
             Some(line)
@@ -128,7 +134,7 @@ impl Text {
             end: link.end - start,
             ..link.clone()
         });
-        Self { text: self.text[range].to_owned(), links: links.collect() }
+        Self { text: self.as_str()[range].into(), links: links.collect() }
     }
 }
 
@@ -144,7 +150,7 @@ impl TextCursor {
     /// Appends the remaining text up to byte `end`, with its links, to `out`.
     pub fn move_to(&mut self, end: usize, out: &mut Text) {
         let start = std::mem::replace(&mut self.start, end);
-        let at = out.text.len();
+        let at = out.as_str().len();
         out.text.push_str(&self.text[start..end]);
         while let Some(mut link) = self.links.next_if(|link| link.end as usize <= end) {
             let moved = |offset: u32| (offset as usize - start + at) as u32;
@@ -156,7 +162,7 @@ impl TextCursor {
 
 impl From<Text> for TextCursor {
     fn from(Text { text, links }: Text) -> Self {
-        Self { text, links: links.into_iter().peekable(), start: 0 }
+        Self { text: text.into_string(), links: links.into_iter().peekable(), start: 0 }
     }
 }
 
@@ -168,12 +174,18 @@ impl Link {
 
 impl From<&str> for Text {
     fn from(text: &str) -> Self {
-        Self { text: text.to_owned(), links: Vec::new() }
+        Self { text: text.into(), links: Vec::new() }
     }
 }
 
 impl From<String> for Text {
     fn from(text: String) -> Self {
+        Printout::from(text).into()
+    }
+}
+
+impl From<Printout> for Text {
+    fn from(text: Printout) -> Self {
         Self { text, links: Vec::new() }
     }
 }
@@ -198,7 +210,7 @@ impl From<&Str> for Text {
 
 impl fmt::Display for Text {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.text)
+        f.write_str(self.as_str())
     }
 }
 

@@ -11,7 +11,7 @@ use super::{
 };
 use orrery_api::quote;
 use orrery_cli_runtime::flags::{self, FlagTables, Flags};
-use orrery_sim::format_declined;
+use orrery_sim::{Printout, declined};
 
 /// An etcdctl or etcdutl subcommand.
 #[derive(Debug)]
@@ -85,7 +85,7 @@ pub enum Invocation {
 }
 
 /// Resolves and parses a command line. An error is a message and an exit code.
-pub fn parse(start: &ProcessSpec) -> Result<Invocation, (String, i32)> {
+pub fn parse(start: &ProcessSpec) -> Result<Invocation, (Printout, i32)> {
     let (program, args) = start.args.split_first().expect("a program has a name");
     let program = program.rsplit('/').next().unwrap_or_default();
     let positionals =
@@ -107,28 +107,29 @@ pub fn parse(start: &ProcessSpec) -> Result<Invocation, (String, i32)> {
         let wants_help = args.iter().any(|arg| arg == "--help" || arg == "-h");
         let words = [&[first], &typed[1..]].concat();
         if let Some(command) = help::real_command(program, &words).filter(|_| !wants_help) {
-            return Err((format_declined!("{command} is not simulated"), exit::ERROR));
+            return Err((declined!("{command} is not simulated"), exit::ERROR));
         }
         if let Some(text) = help::render(program, first) {
             // cobra reports an unknown flag before an unknown subcommand.
             let all: Vec<&flags::Flag> = options::GLOBALS.iter().collect();
             return match unknown_flag(args, &all) {
-                Some(flag) => {
-                    Err((format!("unknown flag: --{flag}\n{}", text.trim_end()), exit::ERROR))
-                }
+                Some(flag) => Err((
+                    format!("unknown flag: --{flag}\n{}", text.trim_end()).into(),
+                    exit::ERROR,
+                )),
                 None => Ok(Invocation::Help(text)),
             };
         }
         let unknown = quote(typed[0]);
         let text = format!("unknown command {unknown} for {}", quote(program));
-        return Err((text, exit::ERROR));
+        return Err((text.into(), exit::ERROR));
     };
     let count = command.path.split(' ').count();
     let is_path = |at: &usize| positionals[..count].contains(at);
     let rest: Vec<String> =
         (0..args.len()).filter(|at| !is_path(at)).map(|at| args[at].clone()).collect();
     let usage = || help::render(program, command.path).unwrap_or_default();
-    let failed = |error: String| (format!("{error}\n{}", usage().trim_end()), exit::ERROR);
+    let failed = |error: String| (format!("{error}\n{}", usage().trim_end()).into(), exit::ERROR);
     let parsed = flags::parse_for(&rest, command.flags, options::GLOBALS).map_err(failed)?;
     if parsed.flags.is_on("help") {
         return Ok(Invocation::Help(usage()));
@@ -136,7 +137,11 @@ pub fn parse(start: &ProcessSpec) -> Result<Invocation, (String, i32)> {
     Ok(Invocation::Command(command, Box::new(env(start, parsed.flags, parsed.args)?)))
 }
 
-fn env(start: &ProcessSpec, flags: Flags, args: Vec<String>) -> Result<CommandEnv, (String, i32)> {
+fn env(
+    start: &ProcessSpec,
+    flags: Flags,
+    args: Vec<String>,
+) -> Result<CommandEnv, (Printout, i32)> {
     let variable = start.variables.get(ENDPOINTS).filter(|value| !value.is_empty());
     let endpoint_list = match (flags.is_given("endpoints"), variable) {
         (false, Some(variable)) => variable.to_string(),
@@ -158,7 +163,7 @@ fn env(start: &ProcessSpec, flags: Flags, args: Vec<String>) -> Result<CommandEn
         "table" => Format::Table,
         _ => {
             let text = "unsupported output format".to_owned();
-            return Err((text, exit::BAD_FEATURE));
+            return Err((text.into(), exit::BAD_FEATURE));
         }
     };
     Ok(CommandEnv {

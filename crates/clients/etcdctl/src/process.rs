@@ -24,7 +24,7 @@ use orrery_cli_runtime::Timer;
 use orrery_cli_runtime::files::Files;
 use orrery_cli_runtime::screen::OutputChunk;
 use orrery_etcd::rpc::{Cancelled, Events, Reply, Request, Response};
-use orrery_sim::{Address, Duration, HostId, Map, Time};
+use orrery_sim::{Address, Duration, HostId, Map, Time, wrap};
 
 /// The program's startup time.
 const STARTUP: Duration = Duration::from_millis(20);
@@ -115,7 +115,7 @@ impl Process {
         let invocation = match command::parse(&start) {
             Ok(Invocation::Command(command, env)) => Ok((command, Arc::from(env))),
             Ok(Invocation::Help(text)) => Err((OutputChunk::out(text), 0)),
-            Err((text, code)) => Err((OutputChunk::err(format!("Error: {text}\n")), code)),
+            Err((text, code)) => Err((OutputChunk::err(wrap!(text, "Error: {text}\n")), code)),
         };
         Self {
             invocation,

@@ -11,6 +11,7 @@ use crate::{imports, repo, semver, values};
 use orrery_api::{Fields, Str, Value, base64, quote};
 use orrery_cli_runtime::files::Files;
 use orrery_sim::budget::Budget;
+use orrery_sim::{Printout, wrap};
 
 /// The fields of `Chart.yaml`, as templates name them.
 const FIELDS: &str = "Name Home Sources Version Description Keywords Maintainers Icon APIVersion \
@@ -28,26 +29,29 @@ pub(crate) struct Chart {
 }
 
 /// Reads the chart at a local path, or from the repository.
-pub(crate) fn locate(name: &str, invocation: &Invocation, files: &Files) -> Result<Chart, String> {
+pub(crate) fn locate(
+    name: &str,
+    invocation: &Invocation,
+    files: &Files,
+) -> Result<Chart, Printout> {
     let is_local = invocation.text("repo").is_empty();
     let budget = &mut Budget::default();
     let found = match () {
         () if is_local && files.is_dir(name) => read_dir(files, name)?,
         () if is_local && files.has(name) => {
             read_archive(files.get(name).map_or("", Str::as_str), budget).map_err(|error| {
-                match &*error {
-                    "gzip: invalid header" => {
-                        format!(
-                            "file '{}' does not appear to be a gzipped archive",
-                            files.path(name)
-                        )
-                    }
+                match error.as_str() {
+                    "gzip: invalid header" => format!(
+                        "file '{}' does not appear to be a gzipped archive",
+                        files.path(name)
+                    )
+                    .into(),
                     _ => error,
                 }
             })?
         }
         () if is_local && name.starts_with(['.', '/']) => {
-            return Err(format!("path {} not found", quote(name)));
+            return Err(format!("path {} not found", quote(name)).into());
         }
         () => repo::fetch(name, invocation, files)?,
     };
@@ -61,7 +65,7 @@ fn json_name(field: &str) -> String {
 }
 
 /// Parses `Chart.yaml`.
-fn metadata(text: &str) -> Result<Value, String> {
+fn metadata(text: &str) -> Result<Value, Printout> {
     let parsed = values::parse_yaml(text).and_then(values::table);
     let parsed = parsed.map_err(|error| format!("cannot load Chart.yaml: {error}"))?;
     let mut known = Value::map([("apiVersion", "v1".into())]);
@@ -82,7 +86,7 @@ fn metadata(text: &str) -> Result<Value, String> {
         _ => return Err("unsupported chart version".into()),
     }
     check_dependencies(known.at("dependencies").items())
-        .map_err(|it| format!("validation: {it}"))?;
+        .map_err(|it| wrap!(it, "validation: {it}"))?;
     let problem = match () {
         () if name.is_empty() => "name is required".into(),
         () if name.contains('/') || name.trim_matches('.').is_empty() => {
@@ -97,10 +101,10 @@ fn metadata(text: &str) -> Result<Value, String> {
         }
         () => return Ok(known),
     };
-    Err(format!("validation: chart.metadata.{problem}"))
+    Err(format!("validation: chart.metadata.{problem}").into())
 }
 
-fn check_dependencies(all: &[Value]) -> Result<(), String> {
+fn check_dependencies(all: &[Value]) -> Result<(), Printout> {
     let mut names = std::collections::BTreeSet::new();
     for dependency in all {
         let is_allowed = |c: char| c.is_ascii_alphanumeric() || "_-".contains(c);
@@ -108,18 +112,18 @@ fn check_dependencies(all: &[Value]) -> Result<(), String> {
             return Err("dependencies must not contain empty or null nodes".into());
         } else if !dependency.at("alias").text().chars().all(is_allowed) {
             let name = quote(dependency.at("name").text());
-            return Err(format!("dependency {name} has disallowed characters in the alias"));
+            return Err(format!("dependency {name} has disallowed characters in the alias").into());
         } else if !names.insert(alias(dependency)) {
             let name = quote(alias(dependency));
-            return Err(format!("more than one dependency with name or alias {name}"));
+            return Err(format!("more than one dependency with name or alias {name}").into());
         }
     }
     Ok(())
 }
 
 impl Chart {
-    pub(crate) fn load(all: ChartFiles, budget: &mut Budget) -> Result<Self, String> {
-        budget.step(SUBCHART_STEPS).map_err(|limit| limit.to_string())?;
+    pub(crate) fn load(all: ChartFiles, budget: &mut Budget) -> Result<Self, Printout> {
+        budget.step(SUBCHART_STEPS)?;
         let mut chart = Self::default();
         let mut inner = std::collections::BTreeMap::<String, ChartFiles>::new();
         for (path, text) in all {
@@ -147,7 +151,7 @@ impl Chart {
             };
             let loaded = files.and_then(|files| Self::load(files, budget));
             let loaded =
-                loaded.map_err(|it| format!("error unpacking subchart {dir} in {name}: {it}"))?;
+                loaded.map_err(|it| wrap!(it, "error unpacking subchart {dir} in {name}: {it}"))?;
             chart.subcharts.push(loaded);
         }
         Ok(chart)
@@ -253,7 +257,7 @@ impl Chart {
     }
 
     /// Gives subcharts their aliases, drops the disabled ones and imports values from the rest.
-    pub(crate) fn process_dependencies(&mut self, given: &Value) -> Result<(), String> {
+    pub(crate) fn process_dependencies(&mut self, given: &Value) -> Result<(), Printout> {
         let tags = values::coalesce(self, given, false)?.at("tags").clone();
         self.choose_subcharts(given, &tags, &mut Budget::default())?;
         self.import_values(&mut Budget::default())
@@ -264,7 +268,7 @@ impl Chart {
         given: &Value,
         tags: &Value,
         budget: &mut Budget,
-    ) -> Result<(), String> {
+    ) -> Result<(), Printout> {
         let declared = self.dependencies().to_vec();
         let present = std::mem::take(&mut self.subcharts);
         let is_for = |dependency: &Value, chart: &Self| {
@@ -278,7 +282,7 @@ impl Chart {
             present.iter().filter(|chart| !declared.iter().any(|it| is_for(it, chart)));
         self.subcharts.extend(undeclared.cloned());
         for dependency in &declared {
-            budget.step(SUBCHART_STEPS).map_err(|limit| limit.to_string())?;
+            budget.step(SUBCHART_STEPS)?;
             if let Some(mut chart) = present.iter().find(|it| is_for(dependency, it)).cloned() {
                 *chart.metadata.entry("name") = alias(dependency).into();
                 self.subcharts.push(chart);
@@ -301,14 +305,14 @@ impl Chart {
         Ok(())
     }
 
-    fn import_values(&mut self, budget: &mut Budget) -> Result<(), String> {
+    fn import_values(&mut self, budget: &mut Budget) -> Result<(), Printout> {
         self.subcharts.iter_mut().try_for_each(|it| it.import_values(budget))?;
         if self.dependencies().is_empty() {
             return Ok(());
         }
         let all = values::coalesce(self, &Value::Null, true)?;
         self.values = imports::apply(all, self.dependencies(), budget)
-            .map_err(|limit| format!("import-values of {}: {limit}", self.name()))?;
+            .map_err(|limit| wrap!(limit, "import-values of {}: {limit}", self.name()))?;
         Ok(())
     }
 }

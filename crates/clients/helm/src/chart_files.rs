@@ -5,6 +5,7 @@
 use orrery_api::bytes::from_text;
 use orrery_api::{Str, quote};
 use orrery_cli_runtime::files::Files;
+use orrery_sim::Printout;
 use orrery_sim::budget::Budget;
 use orrery_userland::files::FileKind;
 use orrery_userland::{glob, gzip, tar_members};
@@ -20,12 +21,12 @@ fn without_bom(text: &Str) -> Str {
 }
 
 /// Reads a directory, without the files that its `.helmignore` names.
-pub(crate) fn read_dir(files: &Files, dir: &str) -> Result<ChartFiles, String> {
+pub(crate) fn read_dir(files: &Files, dir: &str) -> Result<ChartFiles, Printout> {
     let rules = files.get(&format!("{dir}/.helmignore")).map(without_bom).unwrap_or_default();
     let rules = rules.lines().map(str::trim).filter(|it| !it.is_empty() && !it.starts_with('#'));
     let rules: Vec<&str> = rules.chain(["templates/.?*"]).collect();
     if rules.iter().any(|rule| rule.contains("**")) {
-        return Err("double-star (**) syntax is not supported".to_owned());
+        return Err("double-star (**) syntax is not supported".into());
     }
     let is_ignored = |path: &str, is_dir: bool| {
         rules.iter().any(|rule| {
@@ -50,13 +51,13 @@ pub(crate) fn read_dir(files: &Files, dir: &str) -> Result<ChartFiles, String> {
 
 /// Reads a gzipped tar archive, whose only top directory is the chart's. All archives of a chart
 /// share one `budget`.
-pub(crate) fn read_archive(archive: &str, budget: &mut Budget) -> Result<ChartFiles, String> {
+pub(crate) fn read_archive(archive: &str, budget: &mut Budget) -> Result<ChartFiles, Printout> {
     let bytes = from_text(archive);
     if !bytes.starts_with(&[0x1f, 0x8b]) {
-        return Err("gzip: invalid header".to_owned());
+        return Err("gzip: invalid header".into());
     }
     let unpacked = gzip::decompress(&bytes)?;
-    budget.allocate(unpacked.len()).map_err(|limit| limit.to_string())?;
+    budget.allocate(unpacked.len())?;
     let mut all = ChartFiles::new();
     for (name, _, kind) in tar_members(&unpacked).ok_or("unexpected EOF")? {
         let FileKind::Text(text) = kind else { continue };
@@ -64,13 +65,14 @@ pub(crate) fn read_archive(archive: &str, budget: &mut Budget) -> Result<ChartFi
             return Err(format!(
                 "decompressed chart file {} is larger than the maximum file size {FILE_BYTES_MAX}",
                 quote(&name)
-            ));
+            )
+            .into());
         }
         if let Some((_, path)) = name.replace('\\', "/").split_once('/') {
             all.push((path.to_owned(), without_bom(&text)));
         }
     }
-    if all.is_empty() { Err("no files in chart archive".to_owned()) } else { Ok(all) }
+    if all.is_empty() { Err("no files in chart archive".into()) } else { Ok(all) }
 }
 
 #[cfg(test)]
@@ -96,12 +98,12 @@ mod tests {
             Chart::load(files, &mut budget).map(|chart| chart.subcharts.len())
         };
         assert_eq!(load(2), Ok(2));
-        assert!(load(3).unwrap_err().ends_with("more than 32 MiB of data"));
+        assert!(load(3).unwrap_err().as_str().ends_with("more than 32 MiB of data"));
     }
 
     #[test]
     fn a_packed_file_has_at_most_5_mib() {
         let error = read_archive(&archive(FILE_BYTES_MAX + 1), &mut Budget::default()).unwrap_err();
-        assert!(error.ends_with("larger than the maximum file size 5242880"));
+        assert!(error.as_str().ends_with("larger than the maximum file size 5242880"));
     }
 }

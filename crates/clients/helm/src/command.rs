@@ -5,7 +5,7 @@
 
 use orrery_api::{Str, parse_bool, parse_duration, quote};
 use orrery_sim::support::{Arity, Support, Table};
-use orrery_sim::{Duration, VecMap, format_declined};
+use orrery_sim::{Duration, Printout, VecMap, declined};
 use orrery_userland::getopt::{Flags, Style};
 
 const SUPPORT: &str = include_str!("helm.support");
@@ -48,7 +48,7 @@ fn subcommands(path: &str) -> Option<Table> {
 }
 
 impl Invocation {
-    pub(crate) fn parse(args: &[String], variables: VecMap<Str, Str>) -> Result<Self, String> {
+    pub(crate) fn parse(args: &[String], variables: VecMap<Str, Str>) -> Result<Self, Printout> {
         let mut rest: Vec<&str> = args.iter().map(String::as_str).collect();
         let mut path = String::from("helm");
         let mut at = 0;
@@ -60,7 +60,7 @@ impl Invocation {
             }
             match table.get(word) {
                 Some(entry) if entry.support == Support::NotSimulated => {
-                    return Err(format_declined!("{path} {} is not simulated", entry.name()));
+                    return Err(declined!("{path} {} is not simulated", entry.name()));
                 }
                 Some(_) if word == "help" => rest[at] = "--help",
                 Some(entry) => {
@@ -72,7 +72,8 @@ impl Invocation {
                     let name = quote(&path);
                     return Err(format!(
                         "unknown command {word} for {name}\nRun '{path} --help' for usage."
-                    ));
+                    )
+                    .into());
                 }
             }
         }
@@ -97,7 +98,7 @@ impl Invocation {
         format!("Usage:  {}{} [flags]", self.path, operands.unwrap_or_default())
     }
 
-    fn check_operands(&self) -> Result<(), String> {
+    fn check_operands(&self) -> Result<(), Printout> {
         let mut bounds = self.line("# usage").split(' ').map(|it| it.parse().unwrap_or(usize::MAX));
         let least = bounds.next().unwrap_or(0);
         let most = bounds.next().unwrap_or(0);
@@ -109,10 +110,10 @@ impl Invocation {
             count if count < least => format!("requires at least {}", plural(least)),
             _ => format!("accepts at most {}", plural(most)),
         };
-        Err(format!("{} {problem}\n\n{}", quote(&self.path), self.usage()))
+        Err(format!("{} {problem}\n\n{}", quote(&self.path), self.usage()).into())
     }
 
-    fn check_values(&self) -> Result<(), String> {
+    fn check_values(&self) -> Result<(), Printout> {
         let tables = tables(&self.path);
         for (name, value) in &self.flags {
             let is_switch = tables
@@ -121,10 +122,7 @@ impl Invocation {
                 .is_some_and(|it| it.arity == Arity::Switch);
             let problem = match (name.as_str(), value.as_str()) {
                 ("server-side", "false") | ("wait", "legacy") => {
-                    return Err(format_declined!(
-                        "{}: --{name}={value} is not simulated",
-                        self.path
-                    ));
+                    return Err(declined!("{}: --{name}={value} is not simulated", self.path));
                 }
                 ("wait", "" | "true" | "false" | "watcher" | "hookOnly")
                 | ("output", "table" | "json" | "yaml")
@@ -151,7 +149,8 @@ impl Invocation {
             return Err(format!(
                 "invalid argument {} for \"--{name}\" flag: {problem}",
                 quote(value)
-            ));
+            )
+            .into());
         }
         Ok(())
     }

@@ -251,7 +251,7 @@ impl Target {
                 info.group,
                 info.version,
                 info.kind,
-                error.message()
+                error.message().as_str()
             )
         })?;
         let applied = step::response_value(&response)?;

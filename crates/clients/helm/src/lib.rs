@@ -36,7 +36,7 @@ use orrery_cli_runtime::Out;
 use orrery_kubectl::error::Error;
 use orrery_kubectl::process::{Process, ProcessSpec};
 use orrery_kubectl::step::Stop;
-use orrery_sim::Time;
+use orrery_sim::{Printout, Time, wrap};
 use orrery_userland::shell::Shell;
 
 /// The reason why a command did not get to its end.
@@ -44,13 +44,19 @@ use orrery_userland::shell::Shell;
 enum Halt {
     /// The step is suspended until the server replies.
     Waiting,
-    Failed(String),
+    Failed(Printout),
 }
 
 type Flow<T> = Result<T, Halt>;
 
 impl From<String> for Halt {
     fn from(message: String) -> Self {
+        Self::Failed(message.into())
+    }
+}
+
+impl From<Printout> for Halt {
+    fn from(message: Printout) -> Self {
         Self::Failed(message)
     }
 }
@@ -79,7 +85,7 @@ impl From<Error> for Halt {
 /// Puts `prefix` before the message of a failure.
 fn context<T>(result: Result<T, impl Into<Halt>>, prefix: &str) -> Flow<T> {
     result.map_err(|halt| match halt.into() {
-        Halt::Failed(message) => Halt::Failed(format!("{prefix}: {message}")),
+        Halt::Failed(message) => Halt::Failed(wrap!(message, "{prefix}: {message}").into()),
         Halt::Waiting => Halt::Waiting,
     })
 }

@@ -8,18 +8,19 @@ use crate::{Flow, Halt, manifests, schema, semver, values};
 use orrery_api::{Resource, Value, discovery, formats, quote};
 use orrery_kubectl::step::Ctx;
 use orrery_sim::budget::Budget;
+use orrery_sim::{Printout, wrap};
 
 /// The findings for one chart, each a line that starts with its severity.
 #[derive(Default)]
-struct Report(Vec<String>);
+struct Report(Vec<Printout>);
 
 impl Report {
-    fn add(&mut self, severity: &str, path: &str, message: &str) {
-        self.0.push(format!("[{severity}] {path}: {message}\n"));
+    fn add(&mut self, severity: &str, path: &str, message: impl Into<Printout>) {
+        self.0.push(wrap!(message, "[{severity}] {path}: {message}\n"));
     }
 
     fn has(&self, start: &str) -> bool {
-        self.0.iter().any(|line| line.starts_with(start))
+        self.0.iter().any(|line| line.as_str().starts_with(start))
     }
 }
 
@@ -31,7 +32,11 @@ pub(crate) fn run(ctx: &mut Ctx<'_>, invocation: &Invocation) -> Flow<String> {
     for dir in &invocation.args {
         let mut report = Report::default();
         match files.get(&format!("{dir}/Chart.yaml")) {
-            None => report.0.push(format!("Error unable to check Chart.yaml file in chart: stat {dir}/Chart.yaml: no such file or directory\n")),
+            None => {
+                let missing = format!("stat {dir}/Chart.yaml: no such file or directory");
+                let line = format!("Error unable to check Chart.yaml file in chart: {missing}\n");
+                report.0.push(line.into());
+            }
             Some(text) => {
                 check_metadata(&mut report, text);
                 check_chart(ctx, invocation, dir, &given, &mut report);
@@ -39,10 +44,11 @@ pub(crate) fn run(ctx: &mut Ctx<'_>, invocation: &Invocation) -> Flow<String> {
         }
         let has_errors = report.has("[ERROR") || report.has("Error");
         failed += usize::from(has_errors || invocation.is_on("strict") && report.has("[WARNING"));
-        report.0.retain(|line| !invocation.is_on("quiet") || !line.starts_with("[INFO"));
+        report.0.retain(|line| !invocation.is_on("quiet") || !line.as_str().starts_with("[INFO"));
         if !invocation.is_on("quiet") || !report.0.is_empty() {
             is_quiet = false;
-            ctx.print(format!("==> Linting {dir}\n{}\n", report.0.concat()));
+            let lines: Printout = report.0.iter().collect();
+            ctx.print(Printout::from(format!("==> Linting {dir}\n")) + lines + "\n");
         }
     }
     let summary = format!("{} chart(s) linted, {failed} chart(s) failed", invocation.args.len());
@@ -124,18 +130,19 @@ fn check_chart(
         Ok(chart) => chart,
         Err(error) => {
             report.add("ERROR", "templates/", &error);
-            return report.add("ERROR", "", &format!("unable to load chart\n\t{error}"));
+            return report.add("ERROR", "", wrap!(error, "unable to load chart\n\t{error}"));
         }
     };
     let missing = chart.missing_dependencies().join(",");
     let own = Chart { subcharts: Vec::new(), ..chart.clone() };
     let checked = values::coalesce(&own, given, false)
-        .and_then(|all| schema::validate(&own, &all, &mut String::new()));
+        .map_err(Printout::from)
+        .and_then(|all| schema::validate(&own, &all, &mut Printout::default()));
     if let (Err(error), false) = (checked, invocation.is_on("skip-schema-validation")) {
         report.add(
             "ERROR",
             "values.yaml",
-            error.split_once('\n').map_or(&error, |(_, lines)| lines),
+            error.map(|it| it.split_once('\n').map_or(it, |(_, lines)| lines).to_owned()),
         );
     }
     let render = Render { name: "test-release", revision: 0, is_upgrade: false, is_online: false };

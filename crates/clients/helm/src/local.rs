@@ -8,7 +8,7 @@ use crate::{Flow, output, repo, semver, values};
 use orrery_api::{Value, quote};
 use orrery_cli_runtime::printers::go_template::GoTemplate;
 use orrery_kubectl::step::Ctx;
-use orrery_sim::format_declined;
+use orrery_sim::declined;
 
 /// The chart that `helm create` writes.
 const STARTER: &str = include_str!("charts/starter.txt");
@@ -78,7 +78,7 @@ pub(crate) fn run(ctx: &mut Ctx<'_>, plan: &mut Plan, verb: &str, noun: &str) ->
                 None if first == "." => {
                     all.iter().map(|(name, it)| format!("{name}=\"{it}\"\n")).collect()
                 }
-                None => return Err(format_declined!("helm env {first} is not simulated").into()),
+                None => return Err(declined!("helm env {first} is not simulated").into()),
             }
         }
         _ if invocation.value("template").is_some() => {

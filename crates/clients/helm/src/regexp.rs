@@ -3,7 +3,7 @@
 //! Invariant: a pattern is only called invalid if Go rejects it too.
 
 use orrery_sim::budget::{Budget, Exceeded};
-use orrery_sim::format_declined;
+use orrery_sim::{Printout, declined};
 use regex_lite::{Regex, RegexBuilder};
 
 /// Parts of those errors of regex-lite whose causes are errors in Go too.
@@ -26,14 +26,12 @@ pub(crate) enum Error {
     Limit(Exceeded),
 }
 
-impl std::fmt::Display for Error {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        match self {
-            Self::Invalid(reason) => write!(f, "error parsing regexp: {reason}"),
-            Self::NotSimulated(it) => {
-                write!(f, "{}", format_declined!("the regular expression `{it}` is not simulated"))
-            }
-            Self::Limit(limit) => limit.fmt(f),
+impl From<Error> for Printout {
+    fn from(error: Error) -> Self {
+        match error {
+            Error::Invalid(reason) => format!("error parsing regexp: {reason}").into(),
+            Error::NotSimulated(it) => declined!("the regular expression `{it}` is not simulated"),
+            Error::Limit(limit) => limit.into(),
         }
     }
 }

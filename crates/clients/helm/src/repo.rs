@@ -10,7 +10,7 @@ use crate::{Flow, output, semver, values};
 use orrery_api::{Value, quote};
 use orrery_cli_runtime::files::{Files, HOME};
 use orrery_kubectl::step::Ctx;
-use orrery_sim::{declined, format_declined};
+use orrery_sim::{Printout, declined};
 
 const URL: &str = "https://charts.orrery.example";
 const REDIS: &str = include_str!("charts/redis.txt");
@@ -42,15 +42,15 @@ pub(crate) fn config_path(invocation: &Invocation) -> String {
 }
 
 /// Returns the entries of the added repositories.
-fn added(invocation: &Invocation, files: &Files) -> Result<Vec<Value>, String> {
+fn added(invocation: &Invocation, files: &Files) -> Result<Vec<Value>, Printout> {
     let text = files.get(&config_path(invocation)).map_or("", |text| text.as_str());
     Ok(values::parse_yaml(text)?.at("repositories").items().to_vec())
 }
 
-fn check_url(url: &str) -> Result<(), String> {
+fn check_url(url: &str) -> Result<(), Printout> {
     match url.trim_end_matches('/') {
         URL => Ok(()),
-        _ => Err(format_declined!(
+        _ => Err(declined!(
             "{url} is not simulated. The only chart repository is {URL}; to use another chart, \
              drop its folder on the page"
         )),
@@ -62,15 +62,14 @@ pub(crate) fn fetch(
     reference: &str,
     invocation: &Invocation,
     files: &Files,
-) -> Result<ChartFiles, String> {
+) -> Result<ChartFiles, Printout> {
     let (repo, name) = match (invocation.text("repo"), reference.split_once('/')) {
-        _ if reference.contains("://") => {
-            check_url(reference).and(Err("name a chart".to_owned()))?
-        }
+        _ if reference.contains("://") => check_url(reference).and(Err("name a chart".into()))?,
         ("", None) => {
             return Err(format!(
                 "non-absolute URLs should be in form of repo_name/path_to_chart, got: {reference}"
-            ));
+            )
+            .into());
         }
         ("", Some((repo, name))) => {
             let entry =
@@ -89,7 +88,7 @@ pub(crate) fn fetch(
             true => format!("no chart version found for {name}-{wanted}"),
             false => "no chart name found".into(),
         };
-        format!("chart {} matching {wanted} not found in {repo} index. (try 'helm repo update'): {problem}", quote(name))
+        format!("chart {} matching {wanted} not found in {repo} index. (try 'helm repo update'): {problem}", quote(name)).into()
     })
 }
 

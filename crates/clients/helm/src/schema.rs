@@ -7,25 +7,24 @@ use crate::chart::Chart;
 use crate::{regexp, values};
 use orrery_api::Value;
 use orrery_sim::budget::{Budget, Exceeded};
-use orrery_sim::format_declined;
+use orrery_sim::{Printout, declined};
 
 const UNCHECKED: &str = "contains dependencies dependentRequired dependentSchemas format \
     multipleOf prefixItems unevaluatedProperties";
 
 /// Checks the values of a chart and its subcharts. Appends warnings to `log`.
-pub(crate) fn validate(chart: &Chart, all: &Value, log: &mut String) -> Result<(), String> {
-    let mut report = String::new();
+pub(crate) fn validate(chart: &Chart, all: &Value, log: &mut Printout) -> Result<(), Printout> {
+    let mut report = Printout::default();
     if let Some(text) = chart.file("values.schema.json") {
         let root = values::parse_json(text).map_err(|it| format!("{}:\n{it}\n", chart.name()))?;
         let mut check = Check { root: &root, budget: Budget::default(), log, skipped: 0 };
-        let errors =
-            check.errors(&root, &values::integers(all), "").map_err(|it| it.to_string())?;
+        let errors = check.errors(&root, &values::integers(all), "")?;
         if !errors.is_empty() {
-            report = format!("{}:\n{errors}", chart.name());
+            report = format!("{}:\n{errors}", chart.name()).into();
         }
     }
     for subchart in &chart.subcharts {
-        report.extend(validate(subchart, all.at(subchart.name()), log).err());
+        report += validate(subchart, all.at(subchart.name()), log).err().unwrap_or_default();
     }
     if report.is_empty() { Ok(()) } else { Err(report) }
 }
@@ -33,7 +32,7 @@ pub(crate) fn validate(chart: &Chart, all: &Value, log: &mut String) -> Result<(
 struct Check<'a> {
     root: &'a Value,
     budget: Budget,
-    log: &'a mut String,
+    log: &'a mut Printout,
     /// The number of assertions that were not checked.
     skipped: usize,
 }
@@ -44,8 +43,10 @@ fn line(at: &str, problem: &str) -> String {
 
 impl Check<'_> {
     fn skip(&mut self, what: &str) {
-        let warning = format_declined!("Warning: values.schema.json: {what} is not simulated\n");
-        self.log.extend((!self.log.contains(&warning)).then_some(warning));
+        let warning = declined!("Warning: values.schema.json: {what} is not simulated\n");
+        if !self.log.as_str().contains(warning.as_str()) {
+            *self.log += warning;
+        }
         self.skipped += 1;
     }
 

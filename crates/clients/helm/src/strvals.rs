@@ -2,13 +2,14 @@
 
 use crate::values;
 use orrery_api::{Str, Value, quote};
+use orrery_sim::Printout;
 use orrery_sim::budget::Budget;
 
 /// Helm's limits on the depth of a key and on a list index.
 const LEVELS_MAX: usize = 30;
 const INDEX_MAX: usize = 65536;
 
-type Read<'a> = &'a dyn Fn(&str) -> Result<Str, String>;
+type Read<'a> = &'a dyn Fn(&str) -> Result<Str, Printout>;
 
 /// Consumes text up to the first unescaped one of `stops`, and returns the text and that character.
 fn until(rest: &mut &str, stops: &str) -> (String, Option<char>) {
@@ -31,7 +32,7 @@ pub(crate) fn parse_into(
     flag: &str,
     text: &str,
     read: Read<'_>,
-) -> Result<(), String> {
+) -> Result<(), Printout> {
     let mut rest = text;
     let mut budget = Budget::default();
     while !rest.is_empty() {
@@ -67,7 +68,7 @@ fn place<'a>(
     mut place: &'a mut Value,
     rest: &mut &str,
     budget: &mut Budget,
-) -> Result<&'a mut Value, String> {
+) -> Result<&'a mut Value, Printout> {
     let mut before = '.';
     for _ in 0..=LEVELS_MAX {
         if before == '[' {
@@ -75,18 +76,20 @@ fn place<'a>(
             let at = index.parse().ok().filter(|at| *at <= INDEX_MAX);
             let at: usize = at.ok_or_else(|| format!("error parsing index: {}", quote(&index)))?;
             let items = place.make_list();
-            budget.allocate(at * size_of::<u64>() * 4).map_err(|limit| limit.to_string())?;
+            budget.allocate(at * size_of::<u64>() * 4)?;
             items.resize(items.len().max(at + 1), Value::Null);
             place = &mut items[at];
         }
         let (key, stop) = until(rest, "=[,.");
         match (before, stop) {
-            (_, None) => return Err(format!("key {} has no value", quote(&key))),
+            (_, None) => return Err(format!("key {} has no value", quote(&key)).into()),
             (_, Some(',')) => {
-                return Err(format!("key {} has no value (cannot end with ,)", quote(&key)));
+                return Err(format!("key {} has no value (cannot end with ,)", quote(&key)).into());
             }
             ('[', _) if !key.is_empty() => {
-                return Err(format!("unexpected data at end of array index: {}", quote(&key)));
+                return Err(
+                    format!("unexpected data at end of array index: {}", quote(&key)).into()
+                );
             }
             ('[', _) => {}
             _ => place = place.entry(&key),
@@ -98,11 +101,12 @@ fn place<'a>(
     }
     Err(format!(
         "value name nested level is greater than maximum supported nested level of {LEVELS_MAX}"
-    ))
+    )
+    .into())
 }
 
 /// Consumes one JSON value and the comma after it.
-fn json(rest: &mut &str) -> Result<Value, String> {
+fn json(rest: &mut &str) -> Result<Value, Printout> {
     let mut depth = 0;
     let mut is_quoted = false;
     let mut is_escaped = false;
@@ -153,7 +157,10 @@ mod tests {
         ] {
             let mut all = values::empty();
             let result = parse_into(&mut all, flag, text, &|_| Ok(Str::default()));
-            assert_eq!(result.map_or_else(|error| error, |()| all.to_json()), expected);
+            assert_eq!(
+                result.map_or_else(|error| error, |()| all.to_json().into()),
+                expected.into()
+            );
         }
     }
 }

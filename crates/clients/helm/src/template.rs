@@ -13,7 +13,7 @@ use crate::plan::Plan;
 use crate::{Flow, Halt, context, release, schema, semver, values};
 use orrery_api::{Timestamp, Value, quote};
 use orrery_kubectl::step::Ctx;
-use orrery_sim::VecMap;
+use orrery_sim::{Printout, VecMap, wrap};
 use orrery_userland::glob;
 
 /// The Kubernetes version that Helm assumes without a cluster.
@@ -140,12 +140,12 @@ pub(crate) fn render(
 ) -> Flow<Rendered> {
     let invocation = &plan.invocation;
     let now = ctx.now();
-    let mut log = String::new();
+    let mut log = Printout::default();
     let is_lint = invocation.path == "helm lint";
     let all = values::coalesce(chart, given, false)?;
     if !invocation.is_on("skip-schema-validation") {
         schema::validate(chart, &all, &mut log).map_err(|report| {
-            format!("values don't meet the specifications of the schema(s) in the following chart(s):\n{report}")
+            wrap!(report, "values don't meet the specifications of the schema(s) in the following chart(s):\n{report}")
         })?;
     }
     let (kube_version, api_versions) = capabilities(invocation, &plan.server)?;
@@ -164,10 +164,10 @@ pub(crate) fn render(
     let mut is_waiting = false;
     let lookup: &mut engine::Lookup<'_> = &mut |key| match plan.server.lookup(ctx, key) {
         Ok(found) => Ok(found),
-        Err(Halt::Failed(error)) => Err(error),
+        Err(Halt::Failed(error)) => Err(error.into()),
         Err(Halt::Waiting) => {
             is_waiting = true;
-            Err(String::new())
+            Err(String::new().into())
         }
     };
     let lookup = render.is_online.then_some(lookup);
@@ -176,7 +176,7 @@ pub(crate) fn render(
     if is_waiting {
         return Err(Halt::Waiting);
     }
-    log.lines().for_each(|line| ctx.eprintln(line));
+    ctx.eprint(log);
     let mut files = files?;
     let mut notes = Vec::new();
     let own = format!("{}/templates/NOTES.txt", chart.name());
@@ -200,11 +200,12 @@ pub(crate) fn run(ctx: &mut Ctx<'_>, plan: &mut Plan) -> Flow<String> {
     chart.process_dependencies(&given)?;
     let request =
         Render { name: &name, revision: 1, is_upgrade: invocation.is_on("is-upgrade"), is_online };
-    let advise =
-        |error: String| match invocation.is_on("debug") || error.starts_with("values don't") {
-            true => error,
-            false => error + "\n\nUse --debug flag to render out invalid YAML",
-        };
+    let advise = |error: Printout| match invocation.is_on("debug")
+        || error.as_str().starts_with("values don't")
+    {
+        true => error,
+        false => error + "\n\nUse --debug flag to render out invalid YAML",
+    };
     let rendered = render(ctx, plan, request, &chart, &given).map_err(|halt| match halt {
         Halt::Failed(error) => advise(error).into(),
         waiting => waiting,
@@ -215,7 +216,7 @@ pub(crate) fn run(ctx: &mut Ctx<'_>, plan: &mut Plan) -> Flow<String> {
             .iter()
             .filter(|(_, it)| invocation.is_on("debug") && !it.trim().is_empty());
         shown.for_each(|(path, text)| ctx.print(with_source(path, text)));
-        advise(error)
+        advise(error.into())
     })?;
     if is_online {
         let built = plan.server.build(&manifest, &ctx.env().globals.namespace);

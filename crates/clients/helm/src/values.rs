@@ -9,7 +9,7 @@ use crate::strvals;
 use orrery_api::{Fields, Value};
 use orrery_kubectl::step::CommandEnv;
 use orrery_manifest as manifest;
-use orrery_sim::format_declined;
+use orrery_sim::{Printout, declined, wrap};
 
 pub(crate) fn empty() -> Value {
     Fields::new().into()
@@ -118,15 +118,13 @@ fn overlay(base: &mut Value, over: &Value) {
 }
 
 /// Returns the values that `-f` and the `--set` flags give.
-pub(crate) fn of_flags(invocation: &Invocation, env: &CommandEnv) -> Result<Value, String> {
+pub(crate) fn of_flags(invocation: &Invocation, env: &CommandEnv) -> Result<Value, Printout> {
     let read = |name: &str| match name {
         "-" => Ok(env.stdin.clone().unwrap_or_default()),
-        _ if name.contains("://") => {
-            Err(format_declined!("reading values from {name} is not simulated"))
-        }
+        _ if name.contains("://") => Err(declined!("reading values from {name} is not simulated")),
         _ => {
             let text = env.files.get(name).cloned();
-            text.ok_or_else(|| format!("open {name}: no such file or directory"))
+            text.ok_or_else(|| format!("open {name}: no such file or directory").into())
         }
     };
     let mut all = empty();
@@ -137,10 +135,12 @@ pub(crate) fn of_flags(invocation: &Invocation, env: &CommandEnv) -> Result<Valu
     for flag in ["set-json", "set", "set-string", "set-file", "set-literal"] {
         for text in invocation.all(flag) {
             let result = match flag == "set-json" && text.trim_start().starts_with('{') {
-                true => parse_json(text).map(|value| overlay(&mut all, &floats(&value))),
+                true => parse_json(text)
+                    .map_err(Printout::from)
+                    .map(|value| overlay(&mut all, &floats(&value))),
                 false => strvals::parse_into(&mut all, flag, text, &read),
             };
-            result.map_err(|error| format!("failed parsing --{flag} data: {error}"))?;
+            result.map_err(|error| wrap!(error, "failed parsing --{flag} data: {error}"))?;
         }
     }
     Ok(all)

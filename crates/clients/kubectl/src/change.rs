@@ -145,7 +145,7 @@ impl Change {
             // fields.
             Edit::Set(_) => match decode::decode(manifest.resource, &manifest.value) {
                 Ok(decoded) => decoded.value,
-                Err(text) => return Ok(Some(Err(Error::plain(text)))),
+                Err(text) => return Ok(Some(Err(Error::plain(text.as_str())))),
             },
             _ => manifest.value,
         };

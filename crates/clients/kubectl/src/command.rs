@@ -241,7 +241,7 @@ fn unknown_command(
     // An unknown word may be a plugin's name. It is usually what follows a misplaced `-A get`.
     if let Some(flag) = args[..first].iter().find(|arg| takes_next_before_command(arg)) {
         let text = format!("Error: flags cannot be placed before plugin name: {flag}");
-        return Err(Error::Bare(text));
+        return Err(Error::Bare(text.into()));
     }
     let mut text = format!("unknown command {} for \"kubectl\"", quote(first_arg));
     let similar = help::suggestions(first_arg);

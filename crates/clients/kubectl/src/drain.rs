@@ -18,7 +18,7 @@ use orrery_api::labels::{FieldSelector, Selector};
 use orrery_api::rpc::{Call, DeleteOptions, Part, Selection};
 use orrery_api::types::Pod;
 use orrery_api::{Key, Object, Resource, quote};
-use orrery_sim::{Duration, Time};
+use orrery_sim::{Duration, Time, wrap};
 
 pub const COMMAND: Subcommand = Subcommand {
     path: "drain",
@@ -124,7 +124,8 @@ impl Drain {
             Err(error) => {
                 let name = quote(node.name());
                 let reason = error.message();
-                ctx.eprintln(format!(
+                ctx.eprintln(wrap!(
+                    reason,
                     "error: unable to drain node {name} due to error: {reason}, continuing command..."
                 ));
                 self.failed.push((node, error));
@@ -213,7 +214,8 @@ impl Drain {
         if !pending.is_empty() {
             let node = quote(node.name());
             let reason = error.message();
-            ctx.eprintln(format!(
+            ctx.eprintln(wrap!(
+                reason,
                 "There are pending pods in node {node} when an error occurred: {reason}"
             ));
         }
@@ -257,7 +259,7 @@ impl Drain {
                     Ok(true) => {}
                     Ok(false) if until < end => still_terminating.push(pod),
                     Ok(false) => errors.push(self.wait_error(&pod, "context deadline exceeded")),
-                    Err(error) => errors.push(self.wait_error(&pod, &error.message())),
+                    Err(error) => errors.push(self.wait_error(&pod, error.message().as_str())),
                 }
             }
             if blocked.is_empty() {
@@ -298,11 +300,11 @@ impl Drain {
             Err(error) if error.is_not_found() => Ok(true),
             Err(error) if error.is_too_many_requests() => {
                 let reason = error.message();
-                ctx.eprintln(format!("{prefix} (will retry after 5s): {reason}"));
+                ctx.eprintln(wrap!(reason, "{prefix} (will retry after 5s): {reason}"));
                 Ok(false)
             }
             Err(error) if self.evicts => {
-                Err(Error::plain(format!("{prefix}: {}", error.message())))
+                Err(Error::plain(format!("{prefix}: {}", error.message().as_str())))
             }
             Err(error) => Err(error),
         })

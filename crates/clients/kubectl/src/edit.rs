@@ -142,7 +142,7 @@ impl EditTask {
         match self.save(ctx, &edited)? {
             Ok(()) => Ok(Next::Exit(0)),
             Err(error) => {
-                ctx.eprintln(error.report().trim_end());
+                ctx.eprint(error.report().map(|it| format!("{}\n", it.trim_end())));
                 self.errors = reasons(&error);
                 self.rejected_text = Some(edited);
                 Ok(Next::Again)
@@ -286,7 +286,7 @@ fn reasons(error: &Error) -> Vec<String> {
             let one = |Cause { field, message, .. }: &Cause| format!("* {field}: {message}");
             std::iter::once(header).chain(causes.map(one)).collect()
         }
-        other => vec![other.message()],
+        other => vec![other.message().into_string()],
     }
 }
 

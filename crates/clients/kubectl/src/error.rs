@@ -4,6 +4,7 @@
 //! Invariant: an API error keeps its reason when a source prefix is added to its message.
 
 use orrery_api::{Cause, Reason, Status, Str, quote};
+use orrery_sim::{Printout, wrap};
 
 /// The reason a command failed, wholly or in part.
 #[derive(Clone, PartialEq, Debug)]
@@ -13,11 +14,11 @@ pub enum Error {
     /// A request that did not reach the API server.
     Unreachable(Box<Unreachable>),
     /// A client-side error, printed after `error: `.
-    Plain(String),
+    Plain(Printout),
     /// A name that kubectl or the server does not know, printed after `error: `.
-    Unknown(Box<Unknown>, String),
+    Unknown(Box<Unknown>, Printout),
     /// A client-side error, printed without a prefix.
-    Bare(String),
+    Bare(Printout),
     /// An error raised before discovery has run; discovery may resolve it.
     NeedsDiscovery(Box<Error>),
     /// A manifest that could not be loaded as an object.
@@ -46,7 +47,7 @@ pub enum Unknown {
 
 impl Unknown {
     pub fn error(self, text: String) -> Error {
-        Error::Unknown(Box::new(self), text)
+        Error::Unknown(Box::new(self), text.into())
     }
 }
 
@@ -78,13 +79,13 @@ const TIMED_OUT: &str =
 
 impl Error {
     /// Creates a client-side error.
-    pub fn plain(text: impl Into<String>) -> Self {
+    pub fn plain(text: impl Into<Printout>) -> Self {
         Self::Plain(text.into())
     }
 
     /// Creates a usage error. Models UsageErrorf.
     pub fn usage(path: &str, text: impl std::fmt::Display) -> Self {
-        Self::Plain(format!("{text}\nSee '{path} -h' for help and examples"))
+        Self::Plain(format!("{text}\nSee '{path} -h' for help and examples").into())
     }
 
     /// Creates the error for an unknown resource type.
@@ -131,7 +132,7 @@ impl Error {
                 status.message = format!("error when {verb} {source}: {}", status.message).into();
                 Self::Api(status)
             }
-            other => Self::Plain(format!("error when {verb} {source}: {}", other.message())),
+            other => other.with_prefix(&format!("error when {verb} {source}: ")),
         }
     }
 
@@ -139,7 +140,7 @@ impl Error {
     /// print it.
     #[must_use]
     pub fn with_prefix(self, prefix: &str) -> Self {
-        Self::Plain(format!("{prefix}{}", self.message()))
+        Self::Plain(Printout::from(prefix) + self.message())
     }
 
     /// Returns the single errors that this one consists of.
@@ -186,45 +187,49 @@ impl Error {
     }
 
     /// Returns the message without a prefix, for embedding in other messages.
-    pub fn message(&self) -> String {
+    pub fn message(&self) -> Printout {
         match self {
-            Self::Api(status) => status.message.to_string(),
+            Self::Api(status) => status.message.as_str().into(),
             Self::Plain(text) | Self::Unknown(_, text) | Self::Bare(text) => text.clone(),
-            Self::Unreachable(request) => request.to_string(),
+            Self::Unreachable(request) => request.to_string().into(),
             Self::Many(errors) => {
-                let messages: Vec<_> = errors.iter().map(Self::message).collect();
-                format!("[{}]", messages.join(", "))
+                let mut list = Printout::from("[");
+                for (at, error) in errors.iter().enumerate() {
+                    list += if at == 0 { "" } else { ", " };
+                    list += error.message();
+                }
+                list + "]"
             }
             Self::NeedsDiscovery(error) | Self::Manifest(error) | Self::WithOutput(_, error) => {
                 error.message()
             }
-            Self::Silent => String::new(),
+            Self::Silent => Printout::default(),
         }
     }
 
     /// Returns the text for stderr, with its newline; empty if already reported. Models checkErr.
-    pub fn report(&self) -> String {
+    pub fn report(&self) -> Printout {
         let text = match self {
-            Self::Silent => return String::new(),
+            Self::Silent => return Printout::default(),
             Self::NeedsDiscovery(error) | Self::Manifest(error) | Self::WithOutput(_, error) => {
                 return error.report();
             }
-            Self::Api(status) if status.reason == Reason::Invalid => invalid(status),
+            Self::Api(status) if status.reason == Reason::Invalid => invalid(status).into(),
             Self::Many(errors) => {
                 let lines = errors.iter().map(|error| error.line() + "\n");
                 lines.collect()
             }
-            Self::Plain(text) | Self::Unknown(_, text) if !text.starts_with("error: ") => {
-                format!("error: {text}")
+            Self::Plain(text) | Self::Unknown(_, text) if !text.as_str().starts_with("error: ") => {
+                wrap!(text, "error: {text}")
             }
             other => other.line(),
         };
-        if text.ends_with('\n') { text } else { text + "\n" }
+        if text.as_str().ends_with('\n') { text } else { text + "\n" }
     }
 
     /// Formats the error as one line of an aggregate. Models messageForError.
-    fn line(&self) -> String {
-        match self {
+    fn line(&self) -> Printout {
+        let line = match self {
             Self::Api(status) => match status.reason {
                 Reason::Unauthorized => {
                     format!("error: You must be logged in to the server ({})", status.message)
@@ -241,15 +246,16 @@ impl Error {
             Self::Unreachable(request) => {
                 let host = &request.host;
                 if let Some(tls_error) = &request.tls_error {
-                    return format!("Unable to connect to the server: {tls_error}");
+                    return format!("Unable to connect to the server: {tls_error}").into();
                 }
                 format!(
                     "The connection to the server {host} was refused - did you specify the right \
                      host or port?"
                 )
             }
-            other => other.message(),
-        }
+            other => return other.message(),
+        };
+        line.into()
     }
 }
 
@@ -315,7 +321,7 @@ mod tests {
 
     #[test]
     fn formats_api_errors() {
-        let check = |error: Error, text: &str| assert_eq!(error.report(), text);
+        let check = |error: Error, text: &str| assert_eq!(error.report(), text.into());
         let not_found = || Error::from(Status::not_found(Resource::PODS, "nope"));
         check(not_found(), "Error from server (NotFound): pods \"nope\" not found\n");
         check(
@@ -344,7 +350,7 @@ mod tests {
 
     #[test]
     fn formats_client_side_errors() {
-        let check = |error: Error, text: &str| assert_eq!(error.report(), text);
+        let check = |error: Error, text: &str| assert_eq!(error.report(), text.into());
         check(Error::plain("no objects passed to apply"), "error: no objects passed to apply\n");
         check(
             Error::no_resource("foo.v1.apps"),

@@ -69,7 +69,7 @@ fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     let Some(pod) = args.first().filter(|pod| command_start > 0 && !pod.is_empty()) else {
         return Err(Error::plain(match flags.is_given("filename") {
             true => declined!("kubectl exec --filename is not simulated"),
-            false => "pod, type/name or --filename must be specified",
+            false => "pod, type/name or --filename must be specified".into(),
         }));
     };
     let command = args[command_start..].to_vec();

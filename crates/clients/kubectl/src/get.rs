@@ -349,7 +349,7 @@ fn sort_error(error: SortError, (source, sorted): Sorter, now: Time) -> Error {
                 "Field {path} in {sorted} is an unsortable type: interface, err: unsortable type: \
                  {go_type}"
             );
-            Error::Bare(klog::line('F', now, verbosity::PID, source, &text))
+            Error::Bare(klog::line('F', now, verbosity::PID, source, &text).into())
         }
     }
 }

@@ -97,10 +97,13 @@ impl Globals {
         };
         let context = config.context(context_name);
         if context.is_none() && flags.is_given("context") {
-            return Err(Error::Bare(format!(
-                "Error in configuration: context was not found for specified context: \
+            return Err(Error::Bare(
+                format!(
+                    "Error in configuration: context was not found for specified context: \
                  {context_name}"
-            )));
+                )
+                .into(),
+            ));
         }
         let context = context.cloned().unwrap_or_default();
         let flag_value = |flag: &str, fallback: &str| match flags.text(flag) {

@@ -12,7 +12,7 @@ use super::task::Task;
 use orrery_api::labels::Selector;
 use orrery_api::rpc::Selection;
 use orrery_api::{Connect, Key, LogOptions, Resource, Timestamp, Value, parse_rfc3339, quote};
-use orrery_sim::Duration;
+use orrery_sim::{Duration, wrap};
 
 pub const LOGS: Subcommand = Subcommand {
     path: "logs",
@@ -201,7 +201,7 @@ impl Logs {
                     self.ended += usize::from(!response.streams);
                 }
                 Err(error) if self.ignore_errors => {
-                    ctx.println(format!("error: {}", error.message()));
+                    ctx.println(format!("error: {}", error.message().as_str()));
                     self.ended += 1;
                 }
                 Err(error) => return Err(error.into()),
@@ -287,7 +287,7 @@ fn not_found_error(error: Error, key: &Key) -> Error {
     }
     let message = error.message();
     let namespace = quote(key.namespace());
-    Error::plain(format!("error from server (NotFound): {message} in namespace {namespace}"))
+    Error::plain(wrap!(message, "error from server (NotFound): {message} in namespace {namespace}"))
 }
 
 /// Returns the requested container's name; by default the one in the default-container annotation,

@@ -13,7 +13,7 @@ use orrery_api::labels::Selector;
 use orrery_api::rpc::{FieldValidation, Payload};
 use orrery_api::{Codec, Key, Resource, Str, StrMap, Value, decode, quote};
 use orrery_manifest as manifest;
-use orrery_sim::format_declined;
+use orrery_sim::{Printout, declined};
 use orrery_userland::shell::expand_glob;
 
 /// An object read from a file.
@@ -29,7 +29,7 @@ pub struct Manifest {
 }
 
 /// An address of `-f`, with its text or the error to print.
-pub type Download = (Str, Result<Str, Str>);
+pub type Download = (Str, Result<Str, Printout>);
 
 /// Options for [`read`].
 #[derive(Clone, Copy, Debug)]
@@ -138,8 +138,8 @@ fn expand_path(name: &str, env: &CommandEnv, is_recursive: bool) -> Result<Vec<(
     if is_url(name) {
         return match env.downloads.iter().find(|(url, _)| url == name) {
             Some((url, Ok(text))) => Ok(vec![(url.clone(), text.clone())]),
-            Some((_, Err(message))) => Err(Error::plain(message.as_str())),
-            None => Err(Error::plain(format_declined!(
+            Some((_, Err(message))) => Err(Error::plain(message)),
+            None => Err(Error::plain(declined!(
                 "unable to read URL {}, the simulation has no internet",
                 quote(name)
             ))),
@@ -148,7 +148,7 @@ fn expand_path(name: &str, env: &CommandEnv, is_recursive: bool) -> Result<Vec<(
     let names = match env.files.has(name) {
         true => vec![name.to_owned()],
         false => expand_glob(&env.files, &env.files.cwd, name)
-            .map_err(|limit| Error::plain(limit.to_string()))?,
+            .map_err(|limit| Error::plain(limit.printout()))?,
     };
     if names.is_empty() {
         return Err(Error::plain(format!("the path {} does not exist", quote(name))));

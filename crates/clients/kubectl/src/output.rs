@@ -11,7 +11,7 @@ use orrery_cli_runtime::printers::jsonpath::JsonPathTemplate;
 use orrery_cli_runtime::printers::kyaml;
 use orrery_cli_runtime::text::Text;
 use orrery_manifest as manifest;
-use orrery_sim::format_declined;
+use orrery_sim::{declined, wrap};
 
 /// The flags of commands that print objects.
 pub const FLAGS: &[Flag] = &[
@@ -172,7 +172,7 @@ impl Format {
                 return Err(Error::plain(text));
             }
             let parse_error =
-                |error| Error::plain(format!("error parsing jsonpath {argument}, {error}\n"));
+                |error| Error::plain(wrap!(error, "error parsing jsonpath {argument}, {error}\n"));
             JsonPathTemplate::parse(argument)
                 .map(|template| template.strict(is_strict))
                 .map_err(parse_error)
@@ -279,7 +279,7 @@ impl Format {
 }
 
 fn not_simulated(format: &str) -> Error {
-    Error::plain(format_declined!(
+    Error::plain(declined!(
         "the output format {} is not part of this simulation; jsonpath, go-template and \
          custom-columns are",
         quote(format)

@@ -71,10 +71,13 @@ mod tests {
         assert_eq!(parsed.set, [("k".into(), "v".into()), ("y".into(), "".into())]);
         assert_eq!(parsed.removed, ["x"]);
         let error = split(&args("pod k=v a"), "label").unwrap_err();
-        assert_eq!(error.message(), "all resources must be specified before label changes: a");
+        assert_eq!(
+            error.message(),
+            "all resources must be specified before label changes: a".into()
+        );
         let error = parse(&args("k=v k-"), "annotation").unwrap_err();
         let text = "can not both modify and remove the following annotation(s) in the same \
                     command: k";
-        assert_eq!(error.message(), text);
+        assert_eq!(error.message(), text.into());
     }
 }

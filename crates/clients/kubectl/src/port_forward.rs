@@ -120,7 +120,7 @@ impl PortForward {
             wanted.push((local, remote));
         }
         if let Err(error) = ctx.connect(&key, Connect::PortForward(List::default()))? {
-            let reason = format!("error upgrading connection: {}", error.message());
+            let reason = format!("error upgrading connection: {}", error.message().as_str());
             return Err(Error::plain(reason).into());
         }
         self.listen(ctx, &wanted)

@@ -70,7 +70,7 @@ fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     let flags = &invocation.flags;
     if flags.is_given("unix-socket") {
         return Err(Error::plain(match flags.is_given("port") {
-            true => "cannot set --unix-socket and --port at the same time",
+            true => "cannot set --unix-socket and --port at the same time".into(),
             false => declined!("--unix-socket is not part of this simulation"),
         }));
     }
@@ -84,7 +84,7 @@ fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     if let Some(invalid) = patterns.find(|pattern| Regex::new(pattern).is_err()) {
         let text = format!("Error compiling re: error parsing regexp: {}", quote(invalid));
         let line = klog::line('F', env.files.now, verbosity::PID, "proxy_server.go:83", &text);
-        return Err(Error::Bare(line));
+        return Err(Error::Bare(line.into()));
     }
     let address = resolve(flags.text("address"), env)?;
     let flags = flags.clone();
@@ -166,7 +166,7 @@ impl Proxy {
                 plain(501, text).declined()
             }
             Err(Error::Api(status)) => plain(status.code, &status.message),
-            Err(error) => plain(500, &error.message()),
+            Err(error) => plain(500, error.message().as_str()),
         };
         Ok(Arc::new(response))
     }

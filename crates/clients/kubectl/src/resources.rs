@@ -444,7 +444,7 @@ mod tests {
     #[track_caller]
     fn check(line: &str, expected: Result<ResourceArgs, &str>) {
         let args: Vec<String> = line.split_whitespace().map(str::to_owned).collect();
-        let found = parse_args(&args, &env()).map_err(|error| error.message());
+        let found = parse_args(&args, &env()).map_err(|error| error.message().into_string());
         assert_eq!(
             found.as_ref().map_err(String::as_str),
             expected.as_ref().map_err(|e| *e),

@@ -28,7 +28,7 @@ use orrery_api::{
 use orrery_cli_runtime::files::Files;
 use orrery_cli_runtime::screen::OutputChunk;
 use orrery_cli_runtime::text::Text;
-use orrery_sim::{Duration, Time};
+use orrery_sim::{Duration, Printout, Time, wrap};
 use orrery_userland::net::NetRequest;
 
 /// The reason why a step returned early.
@@ -326,10 +326,11 @@ impl<'a> Ctx<'a> {
     }
 
     /// Prints a warning unless the same one was already printed.
-    pub fn warn(&mut self, warning: &str) {
-        if !self.warned.iter().any(|earlier| earlier == warning) {
-            self.warned.push(warning.into());
-            self.eprintln(format!("Warning: {warning}"));
+    pub fn warn(&mut self, warning: impl Into<Printout>) {
+        let warning: Printout = warning.into();
+        if !self.warned.iter().any(|earlier| earlier == warning.as_str()) {
+            self.warned.push(warning.as_str().into());
+            self.eprintln(wrap!(warning, "Warning: {warning}"));
         }
     }
 
@@ -424,7 +425,7 @@ impl<'a> Ctx<'a> {
         }
         match reply {
             Reply::ApiResponse(response) => {
-                response.warnings.iter().for_each(|warning| self.warn(warning));
+                response.warnings.iter().for_each(|warning| self.warn(warning.as_str()));
                 Ok(response.result.clone().map_err(Error::from))
             }
             Reply::NoResponse(failure) => Ok(Err(unreachable(failure))),

@@ -53,7 +53,7 @@ mod tests {
                 unreachable!("it is a command");
             };
             let found = from_flags(&invocation.flags, namespace).map_err(|error| {
-                assert_eq!(error.message(), "serviceaccount must be <namespace>:<name>");
+                assert_eq!(error.message(), "serviceaccount must be <namespace>:<name>".into());
             });
             let in_namespace = |all: Vec<Value>| all[0].at("namespace").text().to_owned();
             let found = found.map(in_namespace);

@@ -5,8 +5,8 @@
 use super::command::Invocation;
 use super::error::Error;
 use super::flags;
-use orrery_sim::format_declined;
 use orrery_sim::support::{Support, Table};
+use orrery_sim::{Printout, declined};
 
 const TABLES: &str = include_str!("kubectl.support");
 /// The flags that fail the command, because without them it would do something else altogether.
@@ -14,7 +14,7 @@ const REFUSED: &str =
     "api-prefix edit interactive password prune prune-allowlist resource-version username www";
 
 /// Returns the notes about an invocation's flags, or the error for one that fails the command.
-pub(crate) fn check(invocation: &Invocation) -> Result<Vec<String>, Error> {
+pub(crate) fn check(invocation: &Invocation) -> Result<Vec<Printout>, Error> {
     let path = invocation.path();
     let given = &invocation.flags;
     let mut notes = Vec::new();
@@ -28,7 +28,7 @@ pub(crate) fn check(invocation: &Invocation) -> Result<Vec<String>, Error> {
         if tables.find_map(|table| table.support(flag.name)) != Some(Support::NotSimulated) {
             continue;
         }
-        let note = format_declined!("{path}: --{} is not simulated", flag.name);
+        let note = declined!("{path}: --{} is not simulated", flag.name);
         if REFUSED.split(' ').any(|name| name == flag.name) {
             return Err(Error::plain(note));
         }

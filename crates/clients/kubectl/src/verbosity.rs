@@ -10,7 +10,7 @@ use super::url;
 use orrery_api::quote;
 use orrery_api::rpc::{Call, FieldValidation, Request, Response, ResponseBody};
 use orrery_cli_runtime::screen::OutputChunk;
-use orrery_sim::{Time, declined};
+use orrery_sim::{Printout, Time, declined};
 use orrery_telemetry::klog;
 use orrery_userland::net::reason_phrase;
 
@@ -23,7 +23,7 @@ pub(crate) const PID: u32 = 4242;
 pub(crate) fn preamble(flags: &Flags, files: &ConfigFiles, now: Time) -> Option<OutputChunk> {
     let verbosity = Some(flags.int("v")).filter(|level| *level >= REQUESTS)?;
     let texts = files.loaded().map(|name| format!("Config loaded from file:  {name}"));
-    let mut lines: String =
+    let mut lines: Printout =
         texts.map(|text| klog::line('I', now, PID, "loader.go:407", &text)).collect();
     if verbosity > REQUESTS {
         lines += declined!(

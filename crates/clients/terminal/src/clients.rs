@@ -17,7 +17,7 @@ use orrery_cli_runtime::{ProcessEvent, ProcessStep};
 use orrery_etcdctl::snapshot::registry::SnapshotRegistry;
 use orrery_etcdctl::{self as etcdctl, Hosts};
 use orrery_kubectl::process::{self as kubectl, ProcessSpec};
-use orrery_sim::{Address, Duration, Map};
+use orrery_sim::{Address, Duration, Map, wrap};
 use orrery_userland::files::{Files as _, absolute_path};
 use orrery_userland::net::NetRequest;
 use orrery_userland::shell::Shell;
@@ -467,7 +467,7 @@ fn write_files(
             true => files.insert_with_parents(&path, userland::files::Entry::dir()),
             false => files.put(&path, text.clone()),
         };
-        let report = |error| OutputChunk::err(format!("Error: open {path}: {error}\n"));
+        let report = |error| OutputChunk::err(wrap!(error, "Error: open {path}: {error}\n"));
         result.map_err(|error| print(id, &report(error), machine, world)).is_ok()
     })
 }
@@ -479,6 +479,6 @@ fn print(id: u32, piece: &OutputChunk, machine: &mut Machine, world: &mut Workst
         Stream::Out | Stream::Typed => userland::Stream::Out,
     };
     world.rich_text = Some(piece.text.clone());
-    machine.write_output(id, stream, piece.text.as_str(), world);
+    machine.write_output(id, stream, piece.text.printout(), world);
     world.rich_text = None;
 }

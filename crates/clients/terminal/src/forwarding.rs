@@ -110,7 +110,7 @@ impl Clients {
                 self.start_relay(&call, spec, machine, world, out);
                 continue;
             }
-            machine.write_output(kubectl_pid, Stream::Out, &line.unwrap_or_default(), world);
+            machine.write_output(kubectl_pid, Stream::Out, &line.unwrap_or_default().into(), world);
         }
         !waiting.is_empty()
     }

@@ -9,7 +9,7 @@ use std::sync::Arc;
 use orrery_api::Str;
 use orrery_cli_runtime::files::Files;
 use orrery_sim::support::Table;
-use orrery_sim::{Address, HostId, Time};
+use orrery_sim::{Address, HostId, Printout, Time};
 use orrery_userland::getopt::{FlagError, Flags, Style};
 use orrery_userland::shell::{Dialect, Shell};
 use orrery_userland::{ProcessEnv, Stream};
@@ -87,7 +87,7 @@ pub struct HostRequest {
 #[derive(Clone, PartialEq, Debug)]
 pub enum HostResult {
     /// The command exited with this output and exit code.
-    Done(Vec<(Stream, String)>, i32),
+    Done(Vec<(Stream, Printout)>, i32),
     /// The process continues as a shell on the machine with this environment ID. It runs the given
     /// script, or is interactive for `None`.
     Login(u16, Option<Str>),
@@ -96,7 +96,7 @@ pub enum HostResult {
     Exec(Vec<String>),
     /// Like `Done`, for a command that found no machine of this name.
     #[doc(hidden)]
-    NoMachine(Vec<(Stream, String)>, i32, Str),
+    NoMachine(Vec<(Stream, Printout)>, i32, Str),
 }
 
 /// Host requests in progress.

@@ -16,7 +16,7 @@ use orrery_cli_runtime::results::{MissingProgram, Results};
 use orrery_cli_runtime::screen::{OutputChunk, Stream};
 use orrery_cli_runtime::text::Text;
 use orrery_kubectl::manifests::Download;
-use orrery_sim::{HostId, RecordId, Time, VecMap, decline};
+use orrery_sim::{HostId, RecordId, Time, VecMap, wrap};
 use orrery_userland::files::{Entry, FileKind, FsError};
 use orrery_userland::net::{ClientEnv, NetRequest, NetResult};
 use orrery_userland::shell::{Dialect, Shell};
@@ -230,13 +230,13 @@ impl Workstation {
         let path = files.path(name);
         let saved = if text.is_empty() { files.remove(&path) } else { files.put(&path, text) };
         if let Err(error @ (FsError::NoSpace | FsError::Limit(_))) = saved {
-            self.print_error(&format!("{name}: {error}\n"));
+            self.print_error(wrap!(error, "{name}: {error}\n").as_str());
         }
     }
 
     /// Prints an error of the terminal itself.
     pub(crate) fn print_error(&mut self, text: &str) {
-        self.shells[self.current_shell].screen.print(&OutputChunk::err(decline::unmarked(text)));
+        self.shells[self.current_shell].screen.print(&OutputChunk::err(text));
     }
 
     /// Checks that an editor's arguments name a file and not a directory.
@@ -244,7 +244,7 @@ impl Workstation {
         let name = args.last().filter(|arg| !arg.starts_with(['-', '+']));
         let name = name.ok_or("name the file, such as vi web.yaml")?;
         if self.files_at(self.current_env_id).is_dir(name) {
-            return Err(format!("{name}: {}", FsError::IsDir.message()));
+            return Err(format!("{name}: {}", FsError::IsDir.printout().as_str()));
         }
         Ok(())
     }
@@ -401,8 +401,6 @@ impl userland::World for Workstation {
     }
 
     fn on_declined(&mut self, message: &str) {
-        // The text with the links still has the mark.
-        self.rich_text = None;
         if let Some(results) = self.results(self.current_shell) {
             results.add_declined(message);
         }
@@ -481,7 +479,7 @@ impl userland::World for Workstation {
             }
             "nano" | "vi" | "vim" => {
                 if let Err(reason) = self.check_editor_args(args) {
-                    return done((userland::Stream::Err, format!("{name}: {reason}\n")), 1);
+                    return done((userland::Stream::Err, format!("{name}: {reason}\n").into()), 1);
                 }
             }
             "sshpass" => {
@@ -520,14 +518,14 @@ impl userland::World for Workstation {
                 let args: Vec<&str> = args.iter().map(Str::as_str).collect();
                 return userland::pgrep::find(&others, name, &args);
             }
-            "history" => return done((userland::Stream::Out, self.history()), 0),
+            "history" => return done((userland::Stream::Out, self.history().into()), 0),
             "help" => {
                 let names = names().collect::<Vec<_>>().join(", ");
                 let text = format!(
                     "Use kubectl for the cluster, and etcdctl and etcdutl to inspect the store \
                      behind it. Available commands: {names}.\n"
                 );
-                return done((userland::Stream::Out, text), 0);
+                return done((userland::Stream::Out, text.into()), 0);
             }
             _ => return ProgramState::NotFound,
         }

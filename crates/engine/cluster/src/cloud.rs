@@ -246,11 +246,12 @@ impl Cluster {
         record: RecordId,
         sink: &mut AnySink,
     ) -> (HostResult, Duration) {
-        let done =
-            |text: String| (HostResult::Done(vec![(Stream::Out, text)], 0), COMMAND_DURATION);
+        let done = |text: String| {
+            (HostResult::Done(vec![(Stream::Out, text.into())], 0), COMMAND_DURATION)
+        };
         let failed = |reason: &str| {
             let text = format!("cloud: {}\n", reason.trim_end());
-            (HostResult::Done(vec![(Stream::Err, text)], 1), COMMAND_DURATION)
+            (HostResult::Done(vec![(Stream::Err, text.into())], 1), COMMAND_DURATION)
         };
         let Some(cloud_state) = &mut self.cloud_state else {
             return failed("this cluster runs on premises and has no cloud provider");

@@ -16,7 +16,6 @@ use orrery_etcd::Disk;
 use orrery_kubelet::cri::Failure;
 use orrery_machines::components;
 use orrery_machines::etcd::{DATA_DIR, data_dir};
-use orrery_sim::declined;
 use orrery_terminal::databases::{self, DATABASE, Database, GROWTH, NEXT_WAL, SnapshotFile, WAL};
 use orrery_userland::Files as _;
 
@@ -92,10 +91,8 @@ impl Cluster {
             Database::Restored(_, Some(cluster)) if has_wal => self.founders_of(cluster),
             _ if self.is_etcd_lenient() => (self.member_id(at), self.initial_members()),
             _ => {
-                let reason = declined!(
-                    "a database without its write-ahead log is not simulated; use etcdutl \
-                     snapshot restore"
-                );
+                let reason = "a database without its write-ahead log is not simulated; use etcdutl \
+                     snapshot restore";
                 return Err(reason.to_owned());
             }
         };

@@ -15,7 +15,7 @@ use super::{AnySink, Cluster};
 use orrery_api::rpc::{Call, Request, ResponseBody, ToClient, ToServer};
 use orrery_api::{HttpRequest, HttpResponse, Str};
 use orrery_network::{Packet, Transport};
-use orrery_sim::{Address, Log, RecordId, decline};
+use orrery_sim::{Address, Log, RecordId};
 
 /// Maximum number of concurrent connections.
 pub const LINES_MAX: u16 = 1024;
@@ -149,9 +149,8 @@ impl Cluster {
                 // External clients support only HTTP responses.
                 _ => ExternalPayload::End(number),
             },
-            ToClient::Frames(number, _, text) => {
-                let plain = text.strip_prefix(decline::MARK).map(Str::from);
-                ExternalPayload::Frames(number, plain.unwrap_or(text))
+            ToClient::Frames(number, _, text) | ToClient::Declining(number, text) => {
+                ExternalPayload::Frames(number, text)
             }
             ToClient::WatchClosed(number, _) | ToClient::Events(number, _) => {
                 ExternalPayload::End(number)

@@ -13,7 +13,7 @@ use orrery_kubectl::command::{self, ResolvedCommand};
 use orrery_kubectl::config::{KubeConfig, NamedEntry};
 use orrery_kubectl::process::{Process, ProcessSpec};
 use orrery_kubectl::step::LocalListener;
-use orrery_sim::{Address, Duration, Time, declined};
+use orrery_sim::{Address, Duration, Printout, Time, declined};
 use orrery_userland::Stream;
 use orrery_userland::files::Entry;
 use orrery_userland::net::{KubectlCommand, KubectlOutput, LocalPort};
@@ -130,7 +130,7 @@ impl PodKubectl {
         self.output.printed.extend(step.printed.iter().map(|chunk| {
             let stream =
                 if chunk.stream == screen::Stream::Err { Stream::Err } else { Stream::Out };
-            (stream, chunk.text.as_str().to_owned())
+            (stream, chunk.text.printout().clone())
         }));
         self.output.exit = step.exit;
         match self.process.listener() {
@@ -157,8 +157,8 @@ impl PodKubectl {
     }
 
     /// Ends the process with an error.
-    pub(crate) fn fail(&mut self, message: &str) {
-        self.output.printed.push((Stream::Err, format!("{message}\n")));
+    pub(crate) fn fail(&mut self, message: impl Into<Printout>) {
+        self.output.printed.push((Stream::Err, message.into() + "\n"));
         self.output.exit = Some(1);
     }
 

@@ -127,7 +127,8 @@ impl PayloadSummary {
             Payload::FromNode(FromNode::End(_)) => Self::WatchClosed,
             Payload::ToServer(ToServer::Input(..))
             | Payload::ToNode(ToNode::Input(..))
-            | Payload::FromNode(FromNode::More(..)) => Self::More,
+            | Payload::ToClient(ToClient::Declining(..))
+            | Payload::FromNode(FromNode::More(..) | FromNode::Declining(..)) => Self::More,
             Payload::ToClient(ToClient::Frames(_, events, _)) if events.is_empty() => Self::More,
             Payload::ToClient(ToClient::Events(_, events) | ToClient::Frames(_, events, _)) => {
                 Self::of_events(events)

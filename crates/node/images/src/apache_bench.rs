@@ -9,7 +9,7 @@ use std::sync::Arc;
 use super::launch::failed;
 use super::load::NextAction;
 use orrery_api::HttpResponse;
-use orrery_sim::{Duration, Log, SharedSort, Time, VecMap, format_declined};
+use orrery_sim::{Duration, Log, Printout, SharedSort, Time, VecMap, declined};
 use orrery_userland::net::{ConnectionId, Fetch, NetRequest, NetResult, reason_phrase};
 use orrery_userland::{ProgramState, Stream};
 
@@ -65,10 +65,7 @@ fn usage_error(reason: &str) -> ProgramState {
 /// Checks the numbers of `-n` and `-c`.
 fn check_counts(requests: u32, concurrency: u32) -> Result<(), ProgramState> {
     if requests > REQUESTS_MAX {
-        return Err(failed(
-            22,
-            format_declined!("ab: at most {REQUESTS_MAX} requests are simulated\n"),
-        ));
+        return Err(failed(22, declined!("ab: at most {REQUESTS_MAX} requests are simulated\n")));
     }
     if concurrency > CONCURRENCY_MAX {
         return Err(usage_error(&format!("Invalid Concurrency [Range 0..{CONCURRENCY_MAX}]")));
@@ -108,7 +105,7 @@ impl ApacheBench {
                 ("s", Some(_)) => options[1] = value,
                 ("H", _) => options.extend(["--header", value]),
                 ("m" | "p" | "T" | "C" | "i" | "w", _) => {
-                    return Err(failed(22, format_declined!("ab: -{name} is not simulated\n")));
+                    return Err(failed(22, declined!("ab: -{name} is not simulated\n")));
                 }
                 ("n", Some(number)) => requests = number,
                 ("n", None) => return Err(usage_error("Invalid number of requests")),
@@ -171,11 +168,14 @@ impl ApacheBench {
 
     /// Handles the result of a request.
     pub fn handle_result(&mut self, number: u64, result: &NetResult, now: Time) -> NextAction {
-        let mut output = Vec::new();
+        let mut output: Vec<(Stream, Printout)> = Vec::new();
         if self.latencies.is_empty() {
             let end = if self.requests > 150 { "\n" } else { "..." };
             let host = &self.fetch.host;
-            output.push((Stream::Out, format!("{BANNER}Benchmarking {host} (be patient){end}")));
+            output.push((
+                Stream::Out,
+                format!("{BANNER}Benchmarking {host} (be patient){end}").into(),
+            ));
         }
         let Some((sent_at, connection)) = self.inflight.remove(&number) else {
             return NextAction::Send(Vec::new(), 0);
@@ -195,7 +195,7 @@ impl ApacheBench {
             }
             other => {
                 let (reason, code) = self.failure_message(other);
-                output.push((Stream::Err, reason));
+                output.push((Stream::Err, reason.into()));
                 return NextAction::Exit(output, code);
             }
         }
@@ -203,18 +203,18 @@ impl ApacheBench {
         let done = self.latencies.len() as u32;
         let shows_progress = self.requests > 150 && !self.is_quiet;
         if shows_progress && done.is_multiple_of((self.requests / 10).max(100)) {
-            output.push((Stream::Err, format!("Completed {done} requests\n")));
+            output.push((Stream::Err, format!("Completed {done} requests\n").into()));
         }
         let is_over =
             self.time_limit.is_some_and(|time_limit| now.since(self.started) >= time_limit);
         if done == self.requests || is_over {
             let end = format!("Finished {done} requests\n");
             output.push(match (shows_progress, self.requests > 150) {
-                (true, _) => (Stream::Err, end),
-                (false, true) => (Stream::Out, String::new()),
-                (false, false) => (Stream::Out, "..done\n".to_owned()),
+                (true, _) => (Stream::Err, end.into()),
+                (false, true) => (Stream::Out, String::new().into()),
+                (false, false) => (Stream::Out, "..done\n".into()),
             });
-            output.push((Stream::Out, self.report(now)));
+            output.push((Stream::Out, self.report(now).into()));
             return NextAction::Exit(output, 0);
         }
         // The first response resolves the address; after that `ab` runs at full concurrency.
@@ -345,7 +345,7 @@ mod tests {
             let Err(ProgramState::Exited { output, .. }) = read(line) else {
                 panic!("{line} is refused")
             };
-            assert_eq!(output[0].1.lines().next(), Some(expected), "{line}");
+            assert_eq!(output[0].1.as_str().lines().next(), Some(expected), "{line}");
         };
         check("-n 10", "ab: wrong number of arguments");
         check("-n 0 http://web/", "ab: Invalid number of requests");
@@ -353,10 +353,7 @@ mod tests {
             "-c 11 -n 10 http://web/",
             "ab: Cannot use concurrency level greater than total number of requests",
         );
-        check(
-            "-n 4000000000 http://web/",
-            orrery_sim::declined!("ab: at most 1000000 requests are simulated"),
-        );
+        check("-n 4000000000 http://web/", "ab: at most 1000000 requests are simulated");
         check("-Y http://web/", "ab: invalid option -- 'Y'");
     }
 
@@ -389,7 +386,7 @@ mod tests {
         else {
             panic!("an end")
         };
-        let text: String = output.into_iter().map(|(_, text)| text).collect();
+        let text: String = output.into_iter().map(|(_, text)| text.into_string()).collect();
         for line in [
             "Complete requests:      5",
             "Failed requests:        1",

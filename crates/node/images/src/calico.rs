@@ -10,6 +10,7 @@ use super::launch::{done, failed};
 use super::view::View;
 use orrery_api::{MicroTime, Str, Value, token};
 use orrery_manifest as manifest;
+use orrery_sim::wrap;
 use orrery_userland::files::{FileKind, Files};
 use orrery_userland::{ProgramState, Stream};
 
@@ -31,7 +32,10 @@ pub(crate) fn start(view: &mut View<'_>) -> ProgramState {
     let now = view.now;
     if let Some(name) = view.env_var("NODENAME").cloned() {
         if let Err(error) = view.write(NODENAME_FILE, FileKind::Text(name.clone())) {
-            return failed(1, format!("[FATAL] Unable to write to {NODENAME_FILE}: {error}\n"));
+            return failed(
+                1,
+                wrap!(error, "[FATAL] Unable to write to {NODENAME_FILE}: {error}\n"),
+            );
         }
         let time = MicroTime::at(now).to_string().replace('T', " ");
         let text = format!(
@@ -99,7 +103,7 @@ fn install_cni(view: &mut View<'_>, template: &str) -> ProgramState {
         (&config_path, &config),
     ] {
         if let Err(error) = view.write(path, FileKind::Text(Str::from(text))) {
-            return failed(1, format!("[FATAL] failed to install {path}: {error}\n"));
+            return failed(1, wrap!(error, "[FATAL] failed to install {path}: {error}\n"));
         }
     }
     done(0, format!("Created {config_path}\n"))

@@ -18,7 +18,7 @@ use super::template::{Context, as_lines};
 use super::usage::Meter;
 use super::usage_history::UsageHistory;
 use orrery_api::Str;
-use orrery_sim::{Log, Map, Time, decline};
+use orrery_sim::{Log, Map, Printout, Time};
 use orrery_userland::files::Entry;
 use orrery_userland::shell::{Dialect, Shell, Var};
 use orrery_userland::{ExitStatus, Flavour, ProcessEnv, Stream};
@@ -318,7 +318,8 @@ impl ContainerInstance {
 
     /// Appends to the log and drops the oldest entries beyond `LOG_MAX`.
     pub fn log(&mut self, at: Time, stream: Stream, text: &str) {
-        let (text, decline) = self.written(0, text);
+        let decline = self.take_declined(0);
+        let text = Str::from(text);
         self.log_bytes += text.len();
         self.log.push(LogEntry { at, stream, text, decline, cause: self.stated.take() });
         while self.log_bytes > LOG_MAX
@@ -329,13 +330,17 @@ impl ContainerInstance {
         }
     }
 
-    /// Returns the text of a write to a channel, and what was declined in it or before it.
-    pub(super) fn written(&mut self, channel: u32, text: &str) -> (Str, Option<Decline>) {
-        let earlier = self.declined.take_if(|(of, _)| *of == channel).map(|(_, what)| what);
-        match decline::find(text) {
-            Some(_) => (decline::unmarked(text).into(), Some(Decline::Request)),
-            None => (text.into(), earlier),
+    /// Appends an error to the log, with what it declines.
+    pub(super) fn log_error(&mut self, at: Time, text: &Printout) {
+        if text.is_declined() {
+            self.declined = Some((0, Decline::Request));
         }
+        self.log(at, Stream::Err, text.as_str());
+    }
+
+    /// Takes what a process has declined since the last write to its channel.
+    pub(super) fn take_declined(&mut self, channel: u32) -> Option<Decline> {
+        self.declined.take_if(|(of, _)| *of == channel).map(|(_, what)| what)
     }
 
     /// Returns a shell with the container's environment and working directory.

@@ -463,7 +463,7 @@ mod tests {
 
     #[test]
     fn the_message_names_the_limit() {
-        assert!(DISK_FULL.message().contains(&format!(" {} MiB", BYTES_MAX >> 20)));
+        assert!(DISK_FULL.printout().as_str().contains(&format!(" {} MiB", BYTES_MAX >> 20)));
     }
 
     #[test]

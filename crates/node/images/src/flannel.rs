@@ -12,7 +12,7 @@ use super::view::View;
 use orrery_api::Str;
 use orrery_cidr::Prefix;
 use orrery_manifest as manifest;
-use orrery_sim::Duration;
+use orrery_sim::{Duration, wrap};
 use orrery_telemetry::klog;
 use orrery_userland::files::{FileKind, Files};
 use orrery_userland::{ProgramState, Stream};
@@ -32,7 +32,7 @@ pub(crate) fn install_conf(view: &mut View<'_>, args: &[&str]) -> ProgramState {
     let copied = view.entry(from).and_then(|entry| view.write(to, entry.kind));
     match copied {
         Ok(()) => ProgramState::Exited { output: Vec::new(), code: 0 },
-        Err(error) => failed(1, format!("open {from}: {}\n", error.message().to_lowercase())),
+        Err(error) => failed(1, wrap!(error, "open {from}: {}\n", error.to_lowercase())),
     }
 }
 
@@ -70,8 +70,8 @@ pub(crate) fn start_flanneld(view: &mut View<'_>, args: &[&str]) -> ProgramState
         args.contains(&"--ip-masq"),
     );
     if let Err(error) = view.write(SUBNET_FILE, FileKind::Text(env.into())) {
-        let reason = format!("failed to write subnet file: {}", error.message());
-        return failed(1, log(view, 'E', "main.go:479", &reason));
+        let reason = wrap!(error, "failed to write subnet file: {error}");
+        return failed(1, reason.map(|it| log(view, 'E', "main.go:479", it)));
     }
     let backend = Some(network.at_path(&["Backend", "Type"]).text()).filter(|it| !it.is_empty());
     let backend = format!("Found network config - Backend type: {}", backend.unwrap_or("udp"));

@@ -6,9 +6,9 @@ use super::servers::{option, serve};
 use super::view::View;
 use super::{assumed, one_liners};
 use orrery_api::Str;
-use orrery_sim::format_declined;
+use orrery_sim::{declined, wrap};
+use orrery_userland::ProgramState;
 use orrery_userland::files::{Files, absolute_path};
-use orrery_userland::{ProgramState, Stream, World};
 
 /// Pieces of code that suggest that a one-liner does not end soon.
 const RUNS_ON: [&str; 8] = [
@@ -41,13 +41,12 @@ pub(crate) fn start(view: &mut View<'_>, name: &str, argv: &[Str]) -> ProgramSta
     if let Some(state) = one_liners::run(view, name, code) {
         return state;
     }
-    let notice =
-        format_declined!("{name}: this code was not run, because running it is not simulated");
+    let notice = declined!("{name}: this code was not run, because running it is not simulated");
     if view.attachment.channel == 0 && RUNS_ON.iter().any(|sign| code.contains(sign)) {
-        view.print(Stream::Err, &format!("{notice}; assumed to keep running\n"));
+        view.warn(&wrap!(notice, "{notice}; assumed to keep running\n"));
         return assumed::start_silently(view);
     }
-    failed(0, format!("{notice}; assumed to succeed\n"))
+    failed(0, wrap!(notice, "{notice}; assumed to succeed\n"))
 }
 
 fn run_script(view: &mut View<'_>, name: &str, argv: &[Str]) -> ProgramState {

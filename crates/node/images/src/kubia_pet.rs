@@ -3,6 +3,7 @@
 use super::http::plain;
 use super::view::View;
 use orrery_api::{HttpRequest, HttpResponse};
+use orrery_sim::wrap;
 use orrery_userland::files::{FileKind, Files};
 
 const DATA: &str = "/var/data/kubia.txt";
@@ -13,7 +14,10 @@ pub(crate) fn respond(view: &mut View<'_>, name: &str, request: &HttpRequest) ->
     if request.method == "POST" {
         return match view.write(DATA, FileKind::Text(request.body.clone())) {
             Ok(()) => plain(200, &format!("Data stored on pod {host}\n")),
-            Err(error) => plain(500, &format!("{DATA}: {error}\n")),
+            Err(error) => {
+                let text = wrap!(error, "{DATA}: {error}\n");
+                HttpResponse { is_declined: text.is_declined(), ..plain(500, text.as_str()) }
+            }
         };
     }
     let stored = view.entry(DATA).ok().and_then(|entry| entry.kind.text().cloned());

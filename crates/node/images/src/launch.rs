@@ -16,7 +16,7 @@ use super::{
     processes, proxies, startup,
 };
 use orrery_api::Str;
-use orrery_sim::{Duration, format_declined};
+use orrery_sim::{Duration, Printout, declined};
 use orrery_userland::files::{Files, absolute_path};
 use orrery_userland::net::{ClientEnv, NetRequest, Reach};
 use orrery_userland::shell::{DEV_TCP, Shell};
@@ -30,16 +30,16 @@ pub(super) fn flag_value<'a>(args: &[&'a str], flag: &str) -> Option<&'a str> {
     args.iter().skip_while(|arg| **arg != flag).nth(1).copied()
 }
 
-pub(super) fn done(code: i32, out: impl Into<String>) -> ProgramState {
+pub(super) fn done(code: i32, out: impl Into<Printout>) -> ProgramState {
     ProgramState::Exited { output: vec![(Stream::Out, out.into())], code }
 }
 
-pub(super) fn failed(code: i32, err: impl Into<String>) -> ProgramState {
+pub(super) fn failed(code: i32, err: impl Into<Printout>) -> ProgramState {
     ProgramState::Exited { output: vec![(Stream::Err, err.into())], code }
 }
 
 pub(super) fn not_simulated(what: &str) -> ProgramState {
-    failed(1, format_declined!("{what}: this is not part of the simulation\n"))
+    failed(1, declined!("{what}: this is not part of the simulation\n"))
 }
 
 pub(super) fn runs(code: i32) -> ProgramState {
@@ -238,7 +238,7 @@ pub(super) fn start_unknown(view: &mut View<'_>, argv: &[Str]) -> ProgramState {
         (_, true) if known.is_some_and(|image| image.like() == "calico") => calico::start(view),
         (_, true) => assumed::start(view),
         (_, false) if config.expected.names(name) => {
-            failed(0, format_declined!("{name}: not simulated; assumed to succeed\n"))
+            failed(0, declined!("{name}: not simulated; assumed to succeed\n"))
         }
         (_, false) => not_simulated(name),
     }

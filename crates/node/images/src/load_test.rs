@@ -9,7 +9,7 @@ use super::launch::failed;
 use super::load::NextAction;
 use orrery_api::{parse_duration, quote};
 use orrery_sim::support::Table;
-use orrery_sim::{Duration, Log, SharedSort, Time, VecMap, format_declined};
+use orrery_sim::{Duration, Log, Printout, SharedSort, Time, VecMap, declined, wrap};
 use orrery_userland::getopt::{Args, Flags, Style};
 use orrery_userland::net::{ConnectionId, Fetch, NetRequest, NetResult};
 use orrery_userland::{ProgramState, Stream};
@@ -64,13 +64,13 @@ fn value<T>(
     name: &str,
     default: &str,
     parse: impl Fn(&str) -> Option<T>,
-) -> Result<T, String> {
+) -> Result<T, Printout> {
     let text = args.value(name).unwrap_or(default);
-    parse(text).ok_or_else(|| format!("invalid value {} for flag -{name}", quote(text)))
+    parse(text).ok_or_else(|| format!("invalid value {} for flag -{name}", quote(text)).into())
 }
 
 impl Options {
-    fn parse(args: &Args<'_>, is_fortio: bool) -> Result<Self, String> {
+    fn parse(args: &Args<'_>, is_fortio: bool) -> Result<Self, Printout> {
         let [requests, workers, (rate, default_rate), (time, default_time)] = match is_fortio {
             true => [("n", "0"), ("c", "4"), ("qps", "8"), ("t", "5s")],
             false => [("n", "200"), ("c", "50"), ("q", "0"), ("z", "0")],
@@ -83,7 +83,7 @@ impl Options {
             it.parse::<f64>().ok().filter(|it| it.is_finite())
         })?;
         if !(1..=WORKERS_MAX).contains(&workers) || requests > REQUESTS_MAX {
-            return Err(format_declined!(
+            return Err(declined!(
                 "1 to {WORKERS_MAX} workers and {REQUESTS_MAX} requests are simulated"
             ));
         }
@@ -91,7 +91,7 @@ impl Options {
         let is_timed = if is_fortio { requests == 0 } else { !time.is_zero() };
         let rate = if is_fortio { rate / f64::from(workers) } else { rate };
         if !is_timed && !is_fortio && requests < workers {
-            return Err("-n cannot be less than -c.".to_owned());
+            return Err("-n cannot be less than -c.".into());
         }
         let requests = if is_fortio { requests } else { requests - requests % workers };
         Ok(Self {
@@ -119,7 +119,7 @@ impl LoadTest {
         let args =
             Flags::new(program, &tables, Style::LongOnly).parse(&args[usize::from(is_fortio)..]);
         let args = args.map_err(|error| failed(error.code, error.message + "\n"))?;
-        let fail = |reason: String| failed(1, format!("{program}: {reason}\n"));
+        let fail = |reason: Printout| failed(1, wrap!(reason, "{program}: {reason}\n"));
         let options = Options::parse(&args, is_fortio).map_err(fail)?;
         let timeout = match is_fortio {
             true => value(&args, "timeout", "3s", |it| parse_duration(it).ok()),
@@ -127,7 +127,7 @@ impl LoadTest {
                 it.parse::<u32>().ok().map(|it| Duration::from_secs(it.into()))
             }),
         };
-        let [url] = args.operands[..] else { return Err(fail("expected one URL".to_owned())) };
+        let [url] = args.operands[..] else { return Err(fail("expected one URL".into())) };
         let host = args.value("host").map(|host| format!("Host: {host}"));
         let headers = args.values("H").into_iter().chain(host.as_deref());
         let mut curl = vec!["-k", "-A", program, "-X", args.value("m").unwrap_or("GET"), url];
@@ -199,7 +199,7 @@ impl LoadTest {
         {
             let error = outcome.map_or_else(str::to_owned, |code| format!("status {code}"));
             return NextAction::Exit(
-                vec![(Stream::Err, format!("Aborting because of error: {error}\n"))],
+                vec![(Stream::Err, format!("Aborting because of error: {error}\n").into())],
                 1,
             );
         }
@@ -214,12 +214,12 @@ impl LoadTest {
             (self.idle.len() as u32).min(self.options.requests.saturating_sub(self.planned));
         self.planned += count;
         match count == 0 && self.busy.is_empty() {
-            true => NextAction::Exit(vec![(Stream::Out, self.report(now))], 0),
+            true => NextAction::Exit(vec![(Stream::Out, self.report(now).into())], 0),
             false => NextAction::Send(Vec::new(), count),
         }
     }
 
-    fn report(&self, now: Time) -> String {
+    fn report(&self, now: Time) -> Printout {
         let mut sorted: Vec<u32> = self.latencies.iter().copied().collect();
         sorted.shared_sort();
         let at = |percent: usize| {
@@ -269,8 +269,9 @@ impl LoadTest {
                 };
             }
         }
+        let mut text = Printout::from(text);
         if self.planned >= REQUESTS_MAX {
-            text += &format_declined!("Stopped: at most {REQUESTS_MAX} requests are simulated.\n");
+            text += declined!("Stopped: at most {REQUESTS_MAX} requests are simulated.\n");
         }
         text
     }

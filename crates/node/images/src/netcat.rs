@@ -7,8 +7,8 @@ use super::listeners::Handler;
 use super::servers::serve;
 use super::view::View;
 use orrery_api::{HttpResponse, Str};
-use orrery_sim::{Duration, declined};
-use orrery_userland::{ProgramState, Stream, World};
+use orrery_sim::{Duration, declined, wrap};
+use orrery_userland::ProgramState;
 
 /// What `nc -l` sends to its clients.
 #[derive(Clone, PartialEq, Debug)]
@@ -58,7 +58,7 @@ pub(crate) fn listen(view: &mut View<'_>, args: &[&str], input: Option<&str>) ->
             let note = declined!(
                 "exiting after one connection is not simulated; every client gets this input"
             );
-            view.print(Stream::Err, &format!("nc: {note}\n"));
+            view.warn(&wrap!(note, "nc: {note}\n"));
             state
         }
         failed => failed,

@@ -6,7 +6,7 @@
 use super::launch::done;
 use super::view::View;
 use orrery_api::Str;
-use orrery_sim::{Duration, format_declined};
+use orrery_sim::{Duration, declined};
 use orrery_userland::shell::quote;
 use orrery_userland::{ProgramState, Stream, World};
 
@@ -32,7 +32,7 @@ pub(crate) fn run(view: &mut View<'_>, interpreter: &str, code: &str) -> Option<
         }
         _ => done(
             1,
-            format_declined!("simulation limit exceeded: more than {PI_DIGITS_MAX} digits of pi\n"),
+            declined!("simulation limit exceeded: more than {PI_DIGITS_MAX} digits of pi\n"),
         ),
     })
 }

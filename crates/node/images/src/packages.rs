@@ -6,7 +6,7 @@
 use super::images::{BINARY, base_name};
 use super::launch::{failed, not_simulated};
 use super::view::View;
-use orrery_sim::format_declined;
+use orrery_sim::{declined, wrap};
 use orrery_userland::ProgramState;
 use orrery_userland::files::{FileKind, Files};
 
@@ -77,9 +77,9 @@ pub(crate) fn run(view: &mut View<'_>, manager: &str, args: &[&str]) -> ProgramS
             if let Err(error) = written.and_then(|()| view.set_mode(&path, 0o755))
                 && !is_pip
             {
-                return failed(100, format!("{manager}: cannot install {package}: {error}\n"));
+                return failed(100, wrap!(error, "{manager}: cannot install {package}: {error}\n"));
             }
         }
     }
-    failed(0, format_declined!("{manager} {command}: not simulated; assumed to succeed\n"))
+    failed(0, declined!("{manager} {command}: not simulated; assumed to succeed\n"))
 }

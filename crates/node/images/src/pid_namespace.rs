@@ -10,7 +10,7 @@ use super::listeners::Handler;
 use super::nginx;
 use super::view::View;
 use orrery_api::Str;
-use orrery_sim::declined;
+use orrery_sim::{Printout, declined};
 use orrery_userland::{Attachment, ProcessEntry, ProcessStatus};
 
 /// The user and group of the pod's `pause` process.
@@ -127,7 +127,7 @@ impl View<'_> {
     }
 
     /// Returns why the current container may not signal a process.
-    pub(crate) fn refuses_signal(&self, id: u32) -> Option<&'static str> {
+    pub(crate) fn refuses_signal(&self, id: u32) -> Option<Printout> {
         let config = &self.container().config;
         if id == 0 && !self.outer_processes().is_empty() {
             return Some(declined!(
@@ -137,8 +137,10 @@ impl View<'_> {
         let process = self.processes.iter().find(|it| it.id == id)?;
         let is_own_user = self.container_of(process)?.config.place.uid == config.place.uid;
         match self.is_visible(process) {
-            true => (!is_own_user && !config.is_capable(KILL)).then_some("Operation not permitted"),
-            false => Some("No such process"),
+            true => {
+                (!is_own_user && !config.is_capable(KILL)).then(|| "Operation not permitted".into())
+            }
+            false => Some("No such process".into()),
         }
     }
 

@@ -5,7 +5,7 @@
 
 use super::launch::{done, failed};
 use super::view::View;
-use orrery_sim::{declined, format_declined};
+use orrery_sim::{Printout, declined, wrap};
 use orrery_userland::files::{Entry, FileKind, Files};
 use orrery_userland::{Flavour, ProgramState, Stream};
 
@@ -46,8 +46,10 @@ pub(crate) fn sysctl(view: &mut View<'_>, args: &[&str]) -> ProgramState {
             Ok(value) if flags.contains('n') => text += &format!("{value}\n"),
             Ok(value) => text += &format!("{key} = {value}\n"),
             Err(reason) => {
-                let output =
-                    vec![(Stream::Out, text), (Stream::Err, format!("sysctl: {reason}\n"))];
+                let output = vec![
+                    (Stream::Out, text.into()),
+                    (Stream::Err, wrap!(reason, "sysctl: {reason}\n")),
+                ];
                 return ProgramState::Exited { output, code: 1 };
             }
         }
@@ -56,34 +58,33 @@ pub(crate) fn sysctl(view: &mut View<'_>, args: &[&str]) -> ProgramState {
         return done(0, text);
     }
     let note = declined!("sysctl: the effect on programs and other containers is not simulated\n");
-    ProgramState::Exited { output: vec![(Stream::Out, text), (Stream::Err, note.into())], code: 0 }
+    ProgramState::Exited {
+        output: vec![(Stream::Out, text.into()), (Stream::Err, note.into())],
+        code: 0,
+    }
 }
 
-fn read(view: &View<'_>, key: &str) -> Result<String, String> {
+fn read(view: &View<'_>, key: &str) -> Result<String, Printout> {
     if let Ok(FileKind::Text(text)) = view.entry(&sysctl_path(key)).map(|entry| entry.kind) {
         return Ok(text.trim_end().to_owned());
     }
     let known = DEFAULTS.iter().find(|(known, _)| *known == key);
-    known
-        .map(|(_, value)| (*value).to_owned())
-        .ok_or_else(|| format_declined!("{key} is not simulated"))
+    known.map(|(_, value)| (*value).to_owned()).ok_or_else(|| declined!("{key} is not simulated"))
 }
 
-fn write(view: &mut View<'_>, key: &str, value: &str) -> Result<String, String> {
+fn write(view: &mut View<'_>, key: &str, value: &str) -> Result<String, Printout> {
     let config = view.container().config.clone();
     let is_privileged = config.dropped_capabilities.trailing_zeros() >= CAPABILITIES;
     if !is_privileged || config.place.uid != 0 {
         let reason = if is_privileged { "Permission denied" } else { "Read-only file system" };
         return Err(match config.place.flavour {
-            Flavour::Busybox => format!("error setting key '{key}': {reason}"),
-            Flavour::Gnu => format!("setting key \"{key}\": {reason}"),
+            Flavour::Busybox => format!("error setting key '{key}': {reason}").into(),
+            Flavour::Gnu => format!("setting key \"{key}\": {reason}").into(),
         });
     }
     let files = &mut view.container_mut().writable_layer;
     if key.len() + value.len() > 256 || files.len() > 10_000 {
-        return Err(
-            declined!("simulation limit exceeded: too many or too long settings").to_owned()
-        );
+        return Err(declined!("simulation limit exceeded: too many or too long settings"));
     }
     files.insert(sysctl_path(key).into(), Some(Entry::text(format!("{value}\n"))));
     Ok(value.to_owned())

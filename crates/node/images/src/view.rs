@@ -11,13 +11,13 @@ use super::images;
 use super::mounts;
 use super::throttling::{CPU_STAT, cpu_stat};
 use orrery_api::Str;
-use orrery_sim::{SharedSort, Time, declined};
+use orrery_sim::{Printout, SharedSort, Time};
 use orrery_userland::files::{
     Entry, FileKind, Files, FsError, absolute_path, parent_dir, resolve_symlinks,
 };
-use orrery_userland::{self as userland, Attachment, ProcessEntry, ProcessEnv, Stream};
+use orrery_userland::{self as userland, Attachment, ProcessEntry, ProcessEnv, Stream, World};
 
-const UNKNOWN_IN_PROC: FsError = FsError::Limit(declined!("this part of /proc is not simulated"));
+const UNKNOWN_IN_PROC: FsError = FsError::Limit("this part of /proc is not simulated");
 /// The directories of every image.
 const STANDARD_DIRS: [&str; 26] = [
     "/bin",
@@ -102,6 +102,14 @@ impl View<'_> {
         if let Some(container) = containers.find(|container| container.config.name == name) {
             container.log(self.now, Stream::Err, text);
         }
+    }
+
+    /// Prints on stderr for a program that keeps running.
+    pub(crate) fn warn(&mut self, text: &Printout) {
+        if let Some(line) = text.declining_line() {
+            self.on_declined(line);
+        }
+        self.print(Stream::Err, text.as_str());
     }
 
     pub fn container_mut(&mut self) -> &mut ContainerInstance {

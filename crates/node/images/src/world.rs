@@ -5,7 +5,7 @@ use super::dependencies::StartupGate;
 use super::view::View;
 use super::{launch, shutdown};
 use orrery_api::Str;
-use orrery_sim::{Duration, Time};
+use orrery_sim::{Duration, Printout, Time};
 use orrery_userland::shell::Shell;
 use orrery_userland::{Attachment, ProcessEnv, ProcessStatus, ProgramState, Stream, World};
 
@@ -34,10 +34,10 @@ impl World for View<'_> {
         match channel {
             0 => self.container_mut().log(now, stream, text),
             _ => {
-                let (text, decline) = self.container_mut().written(channel, text);
+                let decline = self.container_mut().take_declined(channel);
                 let has_declined = &mut self.container_mut().stated_by_exec.has_declined;
                 *has_declined |= decline == Some(Decline::Request);
-                self.output.push(ExecOutput { channel, stream, text, decline });
+                self.output.push(ExecOutput { channel, stream, text: text.into(), decline });
             }
         }
     }
@@ -104,7 +104,7 @@ impl World for View<'_> {
         self.namespace_offset()
     }
 
-    fn signal_error(&self, id: u32) -> Option<&'static str> {
+    fn signal_error(&self, id: u32) -> Option<Printout> {
         self.refuses_signal(id)
     }
 

@@ -6,7 +6,7 @@ use super::read_text;
 use super::tools::ToolResult;
 use orrery_api::Str;
 use orrery_sim::support::{Support, Table};
-use orrery_sim::{Duration, declined};
+use orrery_sim::{Duration, Printout, declined, wrap};
 use orrery_userland::files::{Entry, Files, absolute_path};
 use orrery_userland::getopt::{Args, Flags, Style};
 
@@ -86,13 +86,13 @@ pub fn read_tree(
     path: &str,
     is_recursive: bool,
     files: &dyn Files,
-) -> Result<Vec<(String, Entry)>, String> {
+) -> Result<Vec<(String, Entry)>, Printout> {
     let root = files.entry(path).map_err(|error| match path.contains(['*', '?']) {
         true => declined!("a wildcard for the other machine is not simulated"),
-        false => error.message(),
+        false => error.printout(),
     })?;
     if root.is_dir() && !is_recursive {
-        return Err("not a regular file".to_owned());
+        return Err("not a regular file".into());
     }
     let mut tree = vec![(String::new(), root)];
     let mut next = 0;
@@ -114,7 +114,7 @@ pub fn write_tree(
     path: &str,
     tree: Vec<(String, Entry)>,
     files: &mut dyn Files,
-) -> Result<(), String> {
+) -> Result<(), Printout> {
     for (below, entry) in tree {
         let path = format!("{path}{below}");
         let written = match (entry.is_dir(), files.entry(&path).is_ok()) {
@@ -125,7 +125,7 @@ pub fn write_tree(
                 files.write(&path, entry.kind).and_then(|()| files.set_mode(&path, entry.mode))
             }
         };
-        written.map_err(|error| format!("dest open \"{path}\": {}", error.message()))?;
+        written.map_err(|error| wrap!(error, "dest open \"{path}\": {error}"))?;
     }
     Ok(())
 }

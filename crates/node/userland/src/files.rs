@@ -6,7 +6,7 @@ use std::sync::{Arc, OnceLock};
 
 use orrery_api::Str;
 use orrery_sim::budget::check_size;
-use orrery_sim::{Time, declined};
+use orrery_sim::{Printout, Time};
 
 /// Maximum number of files and directories in a file system.
 pub const FILES_MAX: usize = 5000;
@@ -120,7 +120,7 @@ impl FileKind {
 /// `others` other entries.
 pub fn check_limits(path: &str, entry: &Entry, others: usize) -> Result<(), FsError> {
     match () {
-        () if path.len() > PATH_MAX => Err(FsError::NAME_TOO_LONG),
+        () if path.len() > PATH_MAX => Err(FsError::NameTooLong),
         () if others >= FILES_MAX => Err(FsError::TOO_MANY_FILES),
         () => check_size(entry.kind.stored_bytes() as usize).map_err(|_| FsError::TOO_LARGE),
     }
@@ -140,30 +140,26 @@ pub enum FsError {
     NoSpace,
     Busy,
     SymlinkLoop,
+    NameTooLong,
     /// A limit of the simulation, with the message that names it.
     Limit(&'static str),
 }
 
-impl std::fmt::Display for FsError {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.write_str(self.message())
+impl From<FsError> for Printout {
+    fn from(error: FsError) -> Self {
+        error.printout()
     }
 }
 
-impl std::error::Error for FsError {}
-
 impl FsError {
-    const NAME_TOO_LONG: Self = Self::Limit("File name too long");
-    const TOO_LARGE: Self = Self::Limit(declined!(
-        "File too large (simulation limit exceeded: more than 32 MiB of data)"
-    ));
-    const TOO_MANY_FILES: Self = Self::Limit(declined!(
-        "No space left on device (simulation limit exceeded: more than 5000 files)"
-    ));
+    const TOO_LARGE: Self =
+        Self::Limit("File too large (simulation limit exceeded: more than 32 MiB of data)");
+    const TOO_MANY_FILES: Self =
+        Self::Limit("No space left on device (simulation limit exceeded: more than 5000 files)");
 
     /// Returns the `strerror` message.
-    pub fn message(self) -> &'static str {
-        match self {
+    pub fn printout(self) -> Printout {
+        let message = match self {
             Self::NotFound => "No such file or directory",
             Self::IsDir => "Is a directory",
             Self::NotDir => "Not a directory",
@@ -175,8 +171,10 @@ impl FsError {
             Self::NoSpace => "No space left on device",
             Self::Busy => "Device or resource busy",
             Self::SymlinkLoop => "Too many levels of symbolic links",
-            Self::Limit(message) => message,
-        }
+            Self::NameTooLong => "File name too long",
+            Self::Limit(message) => return Printout::declined(message),
+        };
+        message.into()
     }
 }
 
@@ -378,8 +376,10 @@ mod tests {
 
     #[test]
     fn messages_name_the_limits() {
-        let limit = orrery_sim::decline::unmarked(&Exceeded::Bytes.to_string());
-        assert!(FsError::TOO_LARGE.message().contains(&limit));
-        assert!(FsError::TOO_MANY_FILES.message().contains(&format!(" {FILES_MAX} files")));
+        let limit = Exceeded::Bytes.to_string();
+        assert!(FsError::TOO_LARGE.printout().as_str().contains(&limit));
+        assert!(
+            FsError::TOO_MANY_FILES.printout().as_str().contains(&format!(" {FILES_MAX} files"))
+        );
     }
 }

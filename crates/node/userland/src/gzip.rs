@@ -5,6 +5,7 @@ use miniz_oxide::deflate::core::{
 };
 use miniz_oxide::inflate::stream::{InflateState, inflate};
 use miniz_oxide::{DataFormat, MZError, MZFlush, MZStatus};
+use orrery_sim::Printout;
 use orrery_sim::budget::{BYTES_MAX, Exceeded};
 
 /// The first bytes of every gzip file.
@@ -29,7 +30,7 @@ pub fn compress(data: &[u8]) -> Vec<u8> {
 }
 
 /// Decompresses all members of a file. An error has the message of GNU gzip.
-pub fn decompress(mut file: &[u8]) -> Result<Vec<u8>, String> {
+pub fn decompress(mut file: &[u8]) -> Result<Vec<u8>, Printout> {
     if !file.starts_with(&MAGIC) && !file.is_empty() {
         return Err("not in gzip format".into());
     }
@@ -56,7 +57,7 @@ fn inflate_member<'a>(
     mut body: &'a [u8],
     state: &mut InflateState,
     data: &mut Vec<u8>,
-) -> Result<&'a [u8], String> {
+) -> Result<&'a [u8], Printout> {
     let mut buffer = [0; 4096];
     while data.len() <= BYTES_MAX {
         let result = inflate(state, body, &mut buffer, MZFlush::None);
@@ -69,7 +70,7 @@ fn inflate_member<'a>(
             Err(_) => return Err("invalid compressed data--format violated".into()),
         }
     }
-    Err(Exceeded::Bytes.to_string())
+    Err(Exceeded::Bytes.printout())
 }
 
 /// Returns what follows the header of a member.

@@ -39,7 +39,7 @@ pub use self::tools::tar::members as tar_members;
 pub use self::tools::{names, split_args};
 use orrery_api::Str;
 pub use orrery_sim::budget::BYTES_MAX;
-use orrery_sim::{Duration, Time};
+use orrery_sim::{Duration, Printout, Time};
 
 /// The bytes charged for each string of a list, besides its text.
 const ITEM_BYTES: usize = 24;
@@ -118,7 +118,7 @@ pub enum ProgramState {
     NotFound,
     /// The program ran to completion.
     Exited {
-        output: Vec<(Stream, String)>,
+        output: Vec<(Stream, Printout)>,
         /// The exit code.
         code: i32,
     },
@@ -134,7 +134,7 @@ pub enum ProgramState {
     /// The program must be started again with all of its stdin.
     NeedsStdin,
     /// The program printed this output, ending in a prompt, and expects [`World::send_line`].
-    Prompt(Vec<(Stream, String)>),
+    Prompt(Vec<(Stream, Printout)>),
     /// The world runs the program and reports its output and exit to the [`Machine`].
     External,
     /// The program replaces itself with this command.
@@ -213,7 +213,7 @@ pub trait World: Files {
     }
 
     /// Returns the error of `kill` if the running process may not signal process `id`.
-    fn signal_error(&self, _id: u32) -> Option<&'static str> {
+    fn signal_error(&self, _id: u32) -> Option<Printout> {
         None
     }
 

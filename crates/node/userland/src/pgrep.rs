@@ -5,14 +5,14 @@
 use crate::regex::Regex;
 use crate::{ProgramState, Stream};
 use orrery_api::Str;
-use orrery_sim::format_declined;
+use orrery_sim::{Printout, declined};
 
-fn done(code: i32, text: impl Into<String>) -> ProgramState {
-    ProgramState::Exited { output: vec![(Stream::Out, text.into())], code }
+fn done(code: i32, text: impl Into<Printout>) -> ProgramState {
+    ProgramState::Exited { output: vec![(Stream::Out, text.into().into())], code }
 }
 
-fn failed(text: String) -> ProgramState {
-    ProgramState::Exited { output: vec![(Stream::Err, text)], code: 1 }
+fn failed(text: impl Into<Printout>) -> ProgramState {
+    ProgramState::Exited { output: vec![(Stream::Err, text.into())], code: 1 }
 }
 
 /// Returns the base name of the program in a command line.
@@ -28,7 +28,7 @@ pub fn find(processes: &[(u32, Str)], program: &str, args: &[&str]) -> ProgramSt
     let kills = program.contains("kill");
     let is_signal = |flag: &&&str| kills && flag[1..].starts_with(|c: char| !c.is_lowercase());
     if let Some(flag) = flags.iter().find(|it| !is_signal(it) && !matches!(**it, "-f" | "-x")) {
-        return failed(format_declined!("{program} {flag}: this is not part of the simulation\n"));
+        return failed(declined!("{program} {flag}: this is not part of the simulation\n"));
     }
     let is_match = |command: &str, pattern: &str| {
         let text = if flags.contains(&"-f") { command } else { program_of(command) };

@@ -7,7 +7,7 @@ mod lookahead;
 
 use std::fmt;
 
-use crate::declined;
+use crate::Printout;
 
 pub use lookahead::{Lookahead, search_steps};
 
@@ -26,9 +26,10 @@ pub enum Exceeded {
     Bytes,
 }
 
+/// The words alone. A program prints it as a [`Printout`], which keeps the cause.
 impl fmt::Display for Exceeded {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(declined!("simulation limit exceeded: more than "))?;
+        f.write_str("simulation limit exceeded: more than ")?;
         match self {
             Self::Depth => write!(f, "{DEPTH_MAX} levels of nesting"),
             Self::Steps => write!(f, "{STEPS_MAX} steps"),
@@ -38,6 +39,13 @@ impl fmt::Display for Exceeded {
 }
 
 impl std::error::Error for Exceeded {}
+
+impl Exceeded {
+    /// Returns the error with which a program declines its input.
+    pub fn printout(self) -> Printout {
+        Printout::declined(self.to_string())
+    }
+}
 
 /// The depth, steps and bytes that one command has used.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
@@ -96,7 +104,7 @@ mod tests {
         assert_eq!((budget.step(STEPS_MAX), budget.step(1)), (Ok(()), Err(Exceeded::Steps)));
         assert_eq!(budget.allocate(BYTES_MAX), Ok(()));
         let error = budget.allocate(usize::MAX).unwrap_err();
-        let expected = declined!("simulation limit exceeded: more than 32 MiB of data");
-        assert_eq!(error.to_string(), expected);
+        let expected = "simulation limit exceeded: more than 32 MiB of data";
+        assert_eq!(error.printout(), Printout::declined(expected));
     }
 }

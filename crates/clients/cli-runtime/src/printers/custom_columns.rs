@@ -6,6 +6,7 @@ use super::jsonpath::JsonPathTemplate;
 use super::tabwriter::TabWriter;
 use crate::text::Text;
 use orrery_api::{Value, patch};
+use orrery_sim::Printout;
 
 /// A parsed column spec: a header and a JSONPath per column.
 #[derive(Clone, PartialEq, Debug)]
@@ -15,11 +16,11 @@ pub struct CustomColumnsPrinter {
 
 impl CustomColumnsPrinter {
     /// Parses a spec such as `NAME:.metadata.name,IMAGE:.spec.containers[*].image`.
-    pub fn parse(spec: &str) -> Result<Self, String> {
+    pub fn parse(spec: &str) -> Result<Self, Printout> {
         if spec.is_empty() {
             return Err("custom-columns format specified but no custom columns given".into());
         }
-        let column = |part: &str| {
+        let column = |part: &str| -> Result<_, Printout> {
             let (header, path) = part.split_once(':').ok_or_else(|| {
                 format!(
                     "unexpected custom-columns spec: {part}, expected <header>:<json-path-expr>"
@@ -27,7 +28,7 @@ impl CustomColumnsPrinter {
             })?;
             Ok((header.to_owned(), JsonPathTemplate::parse(&relaxed_jsonpath(path)?)?))
         };
-        Ok(Self { columns: spec.split(',').map(column).collect::<Result<_, String>>()? })
+        Ok(Self { columns: spec.split(',').map(column).collect::<Result<_, Printout>>()? })
     }
 
     pub fn headers(&self) -> Vec<Text> {
@@ -35,12 +36,12 @@ impl CustomColumnsPrinter {
     }
 
     /// Evaluates every column for one object.
-    pub fn row(&self, object: &Value) -> Result<Vec<Text>, String> {
+    pub fn row(&self, object: &Value) -> Result<Vec<Text>, Printout> {
         self.columns.iter().map(|(_, path)| cell(path, object)).collect()
     }
 
     /// Renders a table with one row per object.
-    pub fn table(&self, objects: &[Value], with_headers: bool) -> Result<Text, String> {
+    pub fn table(&self, objects: &[Value], with_headers: bool) -> Result<Text, Printout> {
         let mut writer = TabWriter::table();
         if with_headers {
             writer.line(self.headers());
@@ -52,7 +53,7 @@ impl CustomColumnsPrinter {
     }
 }
 
-fn cell(path: &JsonPathTemplate, object: &Value) -> Result<Text, String> {
+fn cell(path: &JsonPathTemplate, object: &Value) -> Result<Text, Printout> {
     let found = path.find(object)?;
     let mut values: Vec<String> = Vec::new();
     if found.first().is_none_or(Vec::is_empty) {
@@ -64,7 +65,7 @@ fn cell(path: &JsonPathTemplate, object: &Value) -> Result<Text, String> {
 
 /// Normalizes a path to `{.a.b}`; the braces and the leading dot are optional in the input. Models
 /// RelaxedJSONPathExpression.
-pub fn relaxed_jsonpath(path: &str) -> Result<String, String> {
+pub fn relaxed_jsonpath(path: &str) -> Result<String, Printout> {
     if path.is_empty() {
         return Ok(String::new());
     }
@@ -90,7 +91,7 @@ mod tests {
         let table =
             CustomColumnsPrinter::parse(spec).and_then(|columns| columns.table(&[object], true));
         let table = table.map(|table| table.to_string());
-        assert_eq!(table.as_deref().unwrap_or_else(|error| error), expected, "{spec}");
+        assert_eq!(table.as_deref().unwrap_or_else(Printout::as_str), expected, "{spec}");
     }
 
     #[test]

@@ -8,13 +8,13 @@ use std::cmp::Ordering;
 use super::custom_columns::relaxed_jsonpath;
 use super::jsonpath::JsonPathTemplate;
 use orrery_api::{Quantity, Value, quote};
-use orrery_sim::SharedSort;
+use orrery_sim::{Printout, SharedSort};
 
 /// The reason why objects were not sorted.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum SortError {
     /// The path is invalid, or no object has the field.
-    Path(String),
+    Path(Printout),
     /// The field at `path` has this Go type, which has no order.
     Unsortable { path: String, go_type: &'static str },
 }
@@ -23,14 +23,14 @@ pub enum SortError {
 pub fn order(objects: &[Value], path: &str) -> Result<Vec<usize>, SortError> {
     let path = relaxed_jsonpath(path).map_err(SortError::Path)?;
     let template = JsonPathTemplate::parse(&path).map_err(SortError::Path)?;
-    let first = |object: &Value| -> Result<Option<Value>, String> {
+    let first = |object: &Value| -> Result<Option<Value>, Printout> {
         Ok(template.find(object)?.into_iter().next().and_then(|found| found.into_iter().next()))
     };
     let keys = objects.iter().map(first).collect::<Result<Vec<_>, _>>().map_err(SortError::Path)?;
     if !keys.is_empty() && keys.iter().all(Option::is_none) {
         let path = quote(&path);
         let text = format!("couldn't find any field with path {path} in the list of objects");
-        return Err(SortError::Path(text));
+        return Err(SortError::Path(text.into()));
     }
     let values: Vec<&Value> = keys.iter().flatten().filter(|key| !key.is_null()).collect();
     // A single value is never compared.

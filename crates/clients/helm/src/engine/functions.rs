@@ -13,7 +13,7 @@ use crate::{regexp, values};
 use orrery_api::{Fields, Value, base64, quote};
 use orrery_cli_runtime::printers::go_template::{Library, Runtime, TemplateValue};
 use orrery_sim::budget::check_size;
-use orrery_sim::declined;
+use orrery_sim::{Printout, declined, wrap};
 use orrery_userland::glob;
 
 const TABLE: &str = "include:sa tpl:sa required:sa fail:s lookup:ssss getHostByName:s \
@@ -71,7 +71,7 @@ impl Library for Functions<'_> {
         run: &mut Runtime,
         name: &str,
         args: Args<'_>,
-    ) -> Result<TemplateValue, String> {
+    ) -> Result<TemplateValue, Printout> {
         // The functions that recurse come first, so that they use little of the stack.
         let (text, result) = match name {
             "include" => run.execute(self, args[0].text(), &args[1]),
@@ -88,18 +88,18 @@ impl Functions<'_> {
         run: &mut Runtime,
         text: &str,
         dot: &TemplateValue,
-    ) -> Result<TemplateValue, String> {
-        run.budget.step(text.len() as u64 / 2).map_err(|limit| limit.to_string())?;
+    ) -> Result<TemplateValue, Printout> {
+        run.budget.step(text.len() as u64 / 2)?;
         let result = run.scoped(|run| {
             let parsed = run.parse("gotpl", text);
             parsed
-                .map_err(|it| format!("cannot parse template {}: template: {it}", quote(text)))?;
+                .map_err(|it| wrap!(it, "cannot parse template {}: template: {it}", quote(text)))?;
             let (out, result) = run.execute(self, "gotpl", dot);
             result.map(|()| data(out.replace(NO_VALUE, ""))).map_err(|error| {
-                format!("error during tpl function execution for {}: {error}", quote(text))
+                wrap!(error, "error during tpl function execution for {}: {error}", quote(text))
             })
         });
-        result.map_err(|limit| limit.to_string())?
+        result?
     }
 
     #[inline(never)]
@@ -171,7 +171,7 @@ impl Functions<'_> {
                 data(String::from_iter(all))
             }
             _ if name.starts_with("rand") || name == "uuidv4" => self.random(name, args)?,
-            _ => return Err(declined!("this function is not simulated").to_owned().into()),
+            _ => return Err(declined!("this function is not simulated").into()),
         })
     }
 

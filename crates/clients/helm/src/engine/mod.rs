@@ -18,10 +18,10 @@ use crate::chart::Chart;
 use orrery_api::{Value, quote};
 use orrery_cli_runtime::printers::go_template::{NIL, Runtime, TemplateValue};
 use orrery_sim::budget::Exceeded;
-use orrery_sim::{Rng, SharedSort, Time, VecMap};
+use orrery_sim::{Printout, Rng, SharedSort, Time, VecMap};
 
 /// Reads an object, or a list if the name is empty: API version, kind, namespace and name.
-pub(crate) type Lookup<'a> = dyn FnMut([&str; 4]) -> Result<Value, String> + 'a;
+pub(crate) type Lookup<'a> = dyn FnMut([&str; 4]) -> Result<Value, Printout> + 'a;
 
 /// What templates know besides the chart and its values.
 pub(crate) struct Context<'a> {
@@ -43,26 +43,32 @@ struct Functions<'a> {
     is_lint: bool,
     lookup: Option<&'a mut Lookup<'a>>,
     rng: Rng,
-    log: String,
+    log: Printout,
 }
 
 /// The error of a template function.
-struct Failure(String);
+struct Failure(Printout);
 
 impl From<Exceeded> for Failure {
     fn from(limit: Exceeded) -> Self {
-        Self(limit.to_string())
+        Self(limit.into())
     }
 }
 
 impl From<crate::regexp::Error> for Failure {
     fn from(error: crate::regexp::Error) -> Self {
-        Self(error.to_string())
+        Self(error.into())
     }
 }
 
 impl From<String> for Failure {
     fn from(message: String) -> Self {
+        Self(message.into())
+    }
+}
+
+impl From<Printout> for Failure {
+    fn from(message: Printout) -> Self {
         Self(message)
     }
 }
@@ -91,14 +97,14 @@ pub(crate) fn render(
     chart: &Chart,
     values: &Value,
     context: Context<'_>,
-    log: &mut String,
-) -> Result<VecMap<String, String>, String> {
+    log: &mut Printout,
+) -> Result<VecMap<String, String>, Printout> {
     let Context { release, kube_version, api_versions, now, is_lint, lookup } = context;
     let rng = Rng::new(now.as_micros()).keyed("helm", release.at("Name").text());
-    let mut library = Functions { now, is_lint, lookup, rng, log: String::new() };
+    let mut library = Functions { now, is_lint, lookup, rng, log: Printout::default() };
     let mut runtime = Runtime::new(&library);
     let mut files = Vec::new();
-    let mut prepare = || {
+    let mut prepare = || -> Result<_, Exceeded> {
         let capabilities = runtime.thaw(&Value::map([("HelmVersion", crate::local::build())]))?;
         for (name, kind, value) in [
             ("KubeVersion", "KubeVersion", kube_version.as_str().into()),
@@ -112,15 +118,17 @@ pub(crate) fn render(
         let values = runtime.thaw(values)?;
         collect(&mut runtime, (chart, chart.name()), values, &[shared, capabilities], &mut files)
     };
-    prepare().map_err(|limit| limit.to_string())?;
+    prepare()?;
     // The parent's definitions are parsed last, so that they replace those of its subcharts.
     let depth = |file: &Renderable<'_>| file.path.matches('/').count();
     files.shared_sort_by(|a, b| (depth(b), &b.path).cmp(&(depth(a), &a.path)));
     for file in &files {
         runtime.parse(&file.path, file.source).map_err(|error| {
-            let mut parts = error.split(": ");
-            let location = parts.next().unwrap_or_default();
-            format!("parse error at ({location}): {}", parts.last().unwrap_or_default())
+            error.map(|error| {
+                let mut parts = error.split(": ");
+                let location = parts.next().unwrap_or_default();
+                format!("parse error at ({location}): {}", parts.last().unwrap_or_default())
+            })
         })?;
     }
     let mut rendered = VecMap::new();
@@ -129,10 +137,10 @@ pub(crate) fn render(
             let template = Value::map([("Name", path.as_str().into()), ("BasePath", base.into())]);
             let set =
                 runtime.thaw(&template).and_then(|it| runtime.set(&dot, "Template", Some(it)));
-            set.map_err(|limit| limit.to_string())?;
+            set?;
             let (text, result) = runtime.execute(&mut library, &path, &dot);
-            log.push_str(&std::mem::take(&mut library.log));
-            result.map_err(|error| reformat(&error))?;
+            *log += std::mem::take(&mut library.log);
+            result.map_err(|error| error.map(reformat))?;
             rendered.insert(path, text.replace(NO_VALUE, ""));
         }
     }

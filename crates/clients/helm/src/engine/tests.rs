@@ -27,7 +27,7 @@ one
 -- templates/a.yaml --
 ";
 
-fn rendered(template: &str) -> Result<Vec<String>, String> {
+fn rendered(template: &str) -> Result<Vec<String>, orrery_sim::Printout> {
     let mut chart =
         Chart::load(repo::unpack(&format!("{CHART}{template}")), &mut Budget::default())?;
     chart.process_dependencies(&Value::Null)?;
@@ -40,7 +40,7 @@ fn rendered(template: &str) -> Result<Vec<String>, String> {
         lookup: None,
     };
     let all = values::coalesce(&chart, &Value::Null, false)?;
-    let files = render(&chart, &all, context, &mut String::new())?;
+    let files = render(&chart, &all, context, &mut Default::default())?;
     Ok(files.values().map(|text| text.trim_end().to_owned()).collect())
 }
 
@@ -119,7 +119,7 @@ fn errors_read_as_in_helm() {
         (r#"{{ regexMatch `\pL` "a" }}"#, r"the regular expression `\pL` is not simulated"),
         (r#"{{ regexMatch "(?i)É" "é" }}"#, "is not simulated"),
     ] {
-        let error = orrery_sim::decline::unmarked(&rendered(template).unwrap_err());
+        let error = rendered(template).unwrap_err().into_string();
         assert!(error.ends_with(expected), "{error}");
     }
 }
@@ -137,7 +137,10 @@ fn work_is_bounded() {
             r#"{{ range 100000 }}{{ $_ := genCA "a" 1 }}{{ end }}"#,
         ] {
             let error = rendered(template).unwrap_err();
-            assert!(error.contains("exceeded"), "{template}: {error}");
+            assert!(
+                error.is_declined() && error.as_str().contains("exceeded"),
+                "{template}: {error:?}"
+            );
         }
     };
     std::thread::Builder::new().stack_size(1 << 20).spawn(run).unwrap().join().unwrap();
@@ -149,14 +152,14 @@ fn values_are_checked_against_the_schema() {
     let files =
         format!("-- Chart.yaml --\n{{name: t, version: 1}}\n-- values.schema.json --\n{schema}");
     let chart = Chart::load(repo::unpack(&files), &mut Budget::default()).unwrap();
-    let mut log = String::new();
+    let mut log = Default::default();
     let result = schema::validate(&chart, &values::parse("{a: x, c: z}").unwrap(), &mut log);
     assert_eq!(
         result.unwrap_err(),
-        "t:\n- at '': missing property 'b'\n- at '/a': got string, want integer\n"
+        "t:\n- at '': missing property 'b'\n- at '/a': got string, want integer\n".into()
     );
     let warning = "Warning: values.schema.json: format is not simulated\n";
-    assert_eq!(log, orrery_sim::decline::marked(warning));
+    assert_eq!(log, orrery_sim::Printout::declined(warning));
 }
 
 #[test]
@@ -176,7 +179,9 @@ fn only_a_checked_assertion_fails_a_schema() {
         let files = vec![("values.schema.json".into(), schema.into())];
         let chart = Chart { files, ..Chart::default() };
         let value = values::parse_yaml(value).unwrap();
-        let error = schema::validate(&chart, &value, &mut String::new()).err().unwrap_or_default();
+        let error =
+            schema::validate(&chart, &value, &mut Default::default()).err().unwrap_or_default();
+        let error = error.as_str();
         assert!(error.contains(problem) && error.is_empty() == problem.is_empty(), "{schema}");
     }
 }

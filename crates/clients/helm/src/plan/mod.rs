@@ -21,7 +21,7 @@ use orrery_api::rpc::Propagation;
 use orrery_api::{Str, quote};
 use orrery_kubectl::guest::Guest;
 use orrery_kubectl::step::{self, Ctx, Next, Stop};
-use orrery_sim::{Duration, Time};
+use orrery_sim::{Duration, Printout, Time, wrap};
 
 /// How often a wait reads an object that is not ready.
 const POLL: Duration = Duration::from_secs(1);
@@ -75,7 +75,7 @@ pub(crate) enum Op {
     HookPhase(usize, &'static str),
     Print(String),
     PrintStatus,
-    Fail(String),
+    Fail(Printout),
 }
 
 /// The change that a failure would have to record.
@@ -123,7 +123,7 @@ impl Guest for Plan {
         let Some(op) = self.ops.pop_front() else { return Ok(Next::Exit(self.exit_code)) };
         match self.run(ctx, &op) {
             Err(Halt::Waiting) => return Err(Stop::Waiting),
-            Err(Halt::Failed(error)) => self.fail(format!("{}{error}", self.phase.0)),
+            Err(Halt::Failed(error)) => self.fail(wrap!(error, "{}{error}", self.phase.0).into()),
             // Ctrl+C is noticed after the last reply of a step, so that its reruns agree.
             Ok(()) if std::mem::take(&mut self.is_cancelled) && self.action != Action::None => {
                 ctx.println(format!("Release {} has been cancelled.", self.release.name()));
@@ -149,7 +149,7 @@ impl Guest for Plan {
 }
 
 impl Plan {
-    pub(crate) fn new(invocation: Result<Invocation, String>) -> Self {
+    pub(crate) fn new(invocation: Result<Invocation, Printout>) -> Self {
         let (first, invocation) = match invocation {
             Ok(invocation) => (Op::Command { has_crds: false }, invocation),
             Err(error) => (Op::Fail(error), Invocation::default()),
@@ -225,7 +225,7 @@ impl Plan {
             }
             Op::Apply(target) => {
                 match target.apply(ctx, self.invocation.is_on("force-conflicts")) {
-                    Err(Halt::Failed(error)) => self.errors.push(error),
+                    Err(Halt::Failed(error)) => self.errors.push(error.into_string()),
                     applied => drop(applied?),
                 }
             }
@@ -241,7 +241,7 @@ impl Plan {
             Op::Print(text) => ctx.print(text.as_str()),
             Op::PrintStatus => inspect::print_status(ctx, &self.invocation, &self.release)?,
             Op::Fail(error) => {
-                ctx.eprintln(format!("Error: {error}"));
+                ctx.eprintln(wrap!(error, "Error: {error}"));
                 self.exit_code = 1;
                 self.ops.clear();
             }
@@ -286,24 +286,25 @@ impl Plan {
             _ => Ok(()),
         };
         let Err(Halt::Failed(error)) = result else { return result };
-        self.errors.push(error);
+        self.errors.push(error.into_string());
         Ok(())
     }
 
     /// Replaces the queue with the operations that record `error` and report it.
-    fn fail(&mut self, mut error: String) {
+    fn fail(&mut self, mut error: Printout) {
         if std::mem::take(&mut self.is_attempting) {
             while self.ops.pop_front().is_some_and(|op| !matches!(*op, Op::Resume)) {}
             (self.errors, self.deadline) = (Vec::new(), None);
-            self.skipped.push(error);
+            self.skipped.push(error.into_string());
             let undo = std::mem::take(&mut self.phase).1;
             return self.then(undo);
         }
         let mut ops = std::mem::take(&mut self.phase).1;
         let name = self.release.name().to_owned();
         let action = std::mem::take(&mut self.action);
-        let failed =
-            |verb: &str| Op::Save("failed", format!("{verb} {} failed: {error}", quote(&name)));
+        let failed = |verb: &str| {
+            Op::Save("failed", format!("{verb} {} failed: {}", quote(&name), error.as_str()))
+        };
         match action {
             Action::None => {}
             Action::Install => ops.push(failed("Release")),
@@ -311,7 +312,7 @@ impl Plan {
             Action::Rollback => ops.push(failed("Rollback")),
             Action::RollbackWait => {
                 ops.push(failed("Release"));
-                error = format!("release {name} failed: {error}");
+                error = wrap!(error, "release {name} failed: {error}").into();
             }
             Action::Test => ops.extend([Op::Save("", String::new()), Op::PrintStatus]),
         }
@@ -328,7 +329,9 @@ impl Plan {
                 Some((Op::Rollback(name.clone(), revision), "rolled back"))
             }
             Action::Upgrade(None) => {
-                error.insert_str(0, "unable to find a previously successful release when attempting to rollback. original upgrade error: ");
+                error = Printout::from(
+                    "unable to find a previously successful release when attempting to rollback. original upgrade error: ",
+                ) + error;
                 None
             }
             _ => None,
@@ -340,13 +343,15 @@ impl Plan {
                 _ => ("rolling back", "upgrade"),
             };
             self.headline += &format!(
-                "an error occurred while {doing} the release. original {what} error: {error}: "
+                "an error occurred while {doing} the release. original {what} error: {}: ",
+                error.as_str()
             );
-            error = format!(
+            error = wrap!(
+                error,
                 "release {name} failed, and has been {undone} due to rollback-on-failure being set: {error}"
-            );
+            ).into();
         }
-        ops.push(Op::Fail(headline + &error));
+        ops.push(Op::Fail(Printout::from(headline) + error));
         (self.ops, self.errors, self.deadline) = (VecDeque::new(), Vec::new(), None);
         self.then(ops);
     }

@@ -44,7 +44,10 @@ impl Apply {
         let applied = match self.send_patch(ctx, manifest, patch.clone(), None)? {
             Ok(applied) => applied,
             Err(error) if error.is_conflict() => {
-                return Ok(Err(Error::plain(format!("{}\n{CONFLICT_HELP}", error.message()))));
+                return Ok(Err(Error::plain(format!(
+                    "{}\n{CONFLICT_HELP}",
+                    error.message().as_str()
+                ))));
             }
             Err(error) => return Ok(Err(error)),
         };

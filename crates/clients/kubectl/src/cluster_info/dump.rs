@@ -151,7 +151,7 @@ fn log(ctx: &mut Ctx<'_>, pod: &Key, container: Str) -> Flow<()> {
     let options = LogOptions { container, ..LogOptions::default() };
     let text = match ctx.connect(pod, Connect::Log(options))? {
         Ok(response) => response.body.to_string(),
-        Err(error) => format!("Request log error: {}\n", error.message()),
+        Err(error) => format!("Request log error: {}\n", error.message().as_str()),
     };
     ctx.print(format!("==== START {title} ====\n{text}==== END {title} ====\n"));
     Ok(())

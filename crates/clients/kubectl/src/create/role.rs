@@ -207,7 +207,7 @@ fn resolve_resource<'a>(
             if group.is_empty() { String::new() } else { format!(" in group {}", quote(group)) };
         let text =
             format!("the server doesn't have a resource type {}{group}", quote(resource_name));
-        return Err(env.needs_discovery(Error::Bare(text)));
+        return Err(env.needs_discovery(Error::Bare(text.into())));
     }
     Ok((group, plural))
 }

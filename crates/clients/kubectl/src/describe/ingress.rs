@@ -96,7 +96,7 @@ fn backend(ctx: &mut Ctx<'_>, namespace: &str, backend: &Value) -> Flow<String> 
     };
     let object = match ctx.get(Resource::SERVICES, &Key::new(namespace, name))? {
         Ok(object) => object,
-        Err(error) => return Ok(format!("{name}:{port} (<error: {}>)", error.message())),
+        Err(error) => return Ok(format!("{name}:{port} (<error: {}>)", error.message().as_str())),
     };
     let ports = object.to_value();
     let is_backend_port = |port: &&Value| {

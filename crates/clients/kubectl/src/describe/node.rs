@@ -72,7 +72,7 @@ fn lease(ctx: &mut Ctx<'_>, name: &str, writer: &mut PrefixWriter) -> Flow<()> {
         Ok(lease) => lease.to_value(),
         Err(error) => {
             let message = error.message();
-            writer.field(0, "Lease", format!("Failed to get lease: {message}"));
+            writer.field(0, "Lease", format!("Failed to get lease: {}", message.as_str()));
             return Ok(());
         }
     };

@@ -44,7 +44,7 @@ pub(super) fn pods(ctx: &mut Ctx<'_>, owner: &Object, labels: Selector) -> Flow<
     let selection = Selection { namespace, labels, ..Selection::all(Resource::PODS) };
     let pods = match ctx.list(selection)? {
         Ok((pods, _)) => pods,
-        Err(error) => return Ok(format!("error in fetching pods: {}", error.message())),
+        Err(error) => return Ok(format!("error in fetching pods: {}", error.message().as_str())),
     };
     let is_controlled =
         |pod: &&Object| pod.meta().controller().is_some_and(|o| o.uid == owner.uid());

@@ -70,7 +70,9 @@ fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     let (name, rest) = path.split_once('.').unwrap_or((path, ""));
     let resource = env.resource(name).map_err(|_| {
         let name = quote(name);
-        env.needs_discovery(Error::Bare(format!("the server doesn't have a resource type {name}")))
+        env.needs_discovery(Error::Bare(
+            format!("the server doesn't have a resource type {name}").into(),
+        ))
     })?;
     // The plural may be followed by its API group, which is not part of the field path.
     let info = resource.info();

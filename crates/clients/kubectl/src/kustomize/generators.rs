@@ -5,12 +5,13 @@
 use super::loader::Loader;
 use super::resource::Resource;
 use orrery_api::{Fields, Str, Value, base64, quote};
+use orrery_sim::{Printout, wrap};
 
 /// The line length of base64-encoded Secret data, in characters.
 const BASE64_LINE_LEN: usize = 70;
 
 /// Runs a kustomization's generators, ConfigMaps first.
-pub(super) fn run(kustomization: &Value, loader: &Loader<'_>) -> Result<Vec<Resource>, String> {
+pub(super) fn run(kustomization: &Value, loader: &Loader<'_>) -> Result<Vec<Resource>, Printout> {
     let lists = [("configMapGenerator", "ConfigMap"), ("secretGenerator", "Secret")];
     let all = lists.iter().flat_map(|(list, kind)| {
         kustomization.at(list).items().iter().map(move |args| (*kind, args))
@@ -24,11 +25,11 @@ pub(super) fn generate(
     args: &Value,
     global_options: &Value,
     loader: &Loader<'_>,
-) -> Result<Resource, String> {
+) -> Result<Resource, Printout> {
     let name = args.at("name");
     let options = args.at("options");
     if name.text().is_empty() {
-        return Err("a configmap must have a name".to_owned());
+        return Err("a configmap must have a name".into());
     }
     let is_on = |option: &str| {
         [options, global_options].iter().any(|options| options.at(option).as_bool() == Some(true))
@@ -87,14 +88,14 @@ fn encode_base64(text: &str) -> String {
 }
 
 /// Loads a generator's key-value pairs from env files, literals and whole files, in that order.
-fn data(args: &Value, loader: &Loader<'_>) -> Result<Fields, String> {
+fn data(args: &Value, loader: &Loader<'_>) -> Result<Fields, Printout> {
     let list = |field: &str| args.at(field).items().iter().map(Value::text).collect::<Vec<_>>();
     let mut envs = list("envs");
     envs.extend(Some(args.at("env").text()).filter(|env| !env.is_empty()));
     let literals = list("literals");
     let files = list("files");
-    let wrap_error = |source_kind: &str, all: &[&str], error| {
-        format!("loading KV pairs: {source_kind} [{}]: {error}", all.join(" "))
+    let wrap_error = |source_kind: &str, all: &[&str], error: Printout| {
+        wrap!(error, "loading KV pairs: {source_kind} [{}]: {error}", all.join(" "))
     };
     let mut pairs: Vec<(Str, Str)> = Vec::new();
     for env in &envs {
@@ -102,7 +103,7 @@ fn data(args: &Value, loader: &Loader<'_>) -> Result<Fields, String> {
             loader.read(env).map_err(|error| wrap_error("env source files:", &envs, error))?;
         let found = crate::env_file::pairs(&text).map_err(|line| {
             let error = format!("line {} has invalid utf8 bytes : {}", line.bytes(), line.text);
-            wrap_error("env source files:", &envs, error)
+            wrap_error("env source files:", &envs, error.into())
         })?;
         for (key, value) in found {
             pairs.extend((!key.is_empty()).then(|| (key.into(), value.into())));
@@ -111,20 +112,21 @@ fn data(args: &Value, loader: &Loader<'_>) -> Result<Fields, String> {
     for literal in &literals {
         let pair = literal.split_once('=').filter(|(key, _)| !key.is_empty()).ok_or_else(|| {
             let error = format!("invalid literal source {literal}, expected key=value");
-            wrap_error("literal sources", &literals, error)
+            wrap_error("literal sources", &literals, error.into())
         })?;
         pairs.push((pair.0.into(), unquoted(pair.1).into()));
     }
     for file in &files {
-        let read =
-            parse_file_source(file).and_then(|(key, path)| Ok((key.into(), loader.read(path)?)));
-        pairs.push(read.map_err(|error| wrap_error("file sources:", &files, error))?);
+        let read = parse_file_source(file)
+            .map_err(Printout::from)
+            .and_then(|(key, path)| Ok((key.into(), loader.read(path)?)));
+        pairs.push(read.map_err(|error| wrap_error("file sources:", &files, error.into()))?);
     }
     let mut data = Fields::new();
     for (key, value) in pairs {
         if data.contains_key(&key) {
             let name = args.at("name").text();
-            return Err(format!("configmap {name} illegally repeats the key `{key}`"));
+            return Err(format!("configmap {name} illegally repeats the key `{key}`").into());
         }
         data.insert(key, value.into());
     }

@@ -5,7 +5,7 @@
 
 use orrery_api::{Str, quote};
 use orrery_cli_runtime::files::Files;
-use orrery_sim::format_declined;
+use orrery_sim::{Printout, declined};
 
 /// A file loader rooted at a kustomization's directory.
 #[derive(Clone, Debug)]
@@ -25,7 +25,7 @@ impl<'a> Loader<'a> {
         files: &'a Files,
         name: &str,
         is_unrestricted: bool,
-    ) -> Result<Self, String> {
+    ) -> Result<Self, Printout> {
         if is_remote(name) {
             return Err(remote_error(name));
         }
@@ -34,44 +34,45 @@ impl<'a> Loader<'a> {
     }
 
     /// Reads a file, enforcing the load restrictions.
-    pub(super) fn read(&self, name: &str) -> Result<Str, String> {
+    pub(super) fn read(&self, name: &str) -> Result<Str, Printout> {
         if is_remote(name) {
             return Err(remote_error(name));
         }
         let path = self.path(name);
         if let Some(error) = lstat_error(self.files, &path, &path) {
-            return Err(error);
+            return Err(error.into());
         }
         let real = real_path(self.files, &path);
         match self.files.get(&path) {
             _ if self.is_unrestricted && self.files.is_dir(&path) => {
-                Err(format!("read {path}: is a directory"))
+                Err(format!("read {path}: is a directory").into())
             }
-            None => Err(format!("'{path}' must resolve to a file")),
+            None => Err(format!("'{path}' must resolve to a file").into()),
             Some(_) if !self.is_unrestricted && !is_within(&real, &self.root) => {
-                Err(format!("security; file '{path}' is not in or below '{}'", self.root))
+                Err(format!("security; file '{path}' is not in or below '{}'", self.root).into())
             }
             Some(text) => Ok(text.clone()),
         }
     }
 
     /// Creates the loader for a referenced directory, rejecting cycles.
-    pub(super) fn enter(&self, name: &str) -> Result<Self, String> {
+    pub(super) fn enter(&self, name: &str) -> Result<Self, Printout> {
         if name.is_empty() {
-            return Err("new root cannot be empty".to_owned());
+            return Err("new root cannot be empty".into());
         }
         if is_remote(name) {
             return Err(remote_error(name));
         }
         if name.starts_with('/') {
-            return Err(format!("new root '{name}' cannot be absolute"));
+            return Err(format!("new root '{name}' cannot be absolute").into());
         }
         let root = resolve_dir(self.files, &self.path(name))?;
         let visited = [&self.root].into_iter().chain(self.ancestors.iter().rev());
         if let Some(visited) = visited.into_iter().find(|visited| is_within(visited, &root)) {
             return Err(format!(
                 "cycle detected: candidate root '{root}' contains visited root '{visited}'"
-            ));
+            )
+            .into());
         }
         let ancestors = [&self.ancestors[..], std::slice::from_ref(&self.root)].concat();
         Ok(Self { root, ancestors, ..self.clone() })
@@ -97,17 +98,17 @@ fn real_path(files: &Files, name: &str) -> String {
 }
 
 /// Resolves `name` to an absolute path; fails unless it is a directory.
-fn resolve_dir(files: &Files, name: &str) -> Result<String, String> {
+fn resolve_dir(files: &Files, name: &str) -> Result<String, Printout> {
     const ERROR_PREFIX: &str = "must build at directory: ";
     if name.is_empty() {
-        return Err(format!("{ERROR_PREFIX}directory path cannot be empty"));
+        return Err(format!("{ERROR_PREFIX}directory path cannot be empty").into());
     }
     if let Some(error) = lstat_error(files, name, &files.path(name)) {
-        return Err(format!("{ERROR_PREFIX}not a valid directory: {error}"));
+        return Err(format!("{ERROR_PREFIX}not a valid directory: {error}").into());
     }
     match files.is_dir(name) {
         true => Ok(real_path(files, name)),
-        false => Err(format!("{ERROR_PREFIX}'{name}': file is not directory")),
+        false => Err(format!("{ERROR_PREFIX}'{name}': file is not directory").into()),
     }
 }
 
@@ -134,8 +135,8 @@ pub(super) fn is_remote(name: &str) -> bool {
         || ["git@", "github.com/", "github.com:"].iter().any(|s| name.starts_with(s))
 }
 
-fn remote_error(name: &str) -> String {
-    format_declined!(
+fn remote_error(name: &str) -> Printout {
+    declined!(
         "unable to read URL {}: remote resources of a kustomization are not simulated; paste the \
          files into the editor and list them by name",
         quote(name)

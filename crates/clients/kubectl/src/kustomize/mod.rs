@@ -38,7 +38,7 @@ use super::step::{CommandEnv, Next};
 use super::task::{Local, Task};
 use orrery_api::quote;
 use orrery_manifest as manifest;
-use orrery_sim::format_declined;
+use orrery_sim::declined;
 
 const ROOT_ONLY: &str = "LoadRestrictionsRootOnly";
 const UNRESTRICTED: &str = "LoadRestrictionsNone";
@@ -81,7 +81,7 @@ fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     }
     if flags.is_given("output") {
         let dir = quote(dir);
-        return Err(Error::plain(format_declined!(
+        return Err(Error::plain(declined!(
             "--output is not part of this simulation: write kubectl kustomize {dir} > FILE"
         )));
     }

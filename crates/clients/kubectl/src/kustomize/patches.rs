@@ -10,6 +10,7 @@ use super::resource::{self, Resource};
 use super::target::plugin_config_error;
 use orrery_api::{Fields, Str, Value, patch};
 use orrery_manifest as manifest;
+use orrery_sim::{Printout, wrap};
 
 /// A parsed patch entry.
 #[derive(Clone, PartialEq, Debug)]
@@ -35,7 +36,7 @@ enum PatchBody {
 pub(super) fn read_strategic_merge(
     kustomization: &Value,
     loader: &Loader<'_>,
-) -> Result<Vec<Patch>, String> {
+) -> Result<Vec<Patch>, Printout> {
     let paths = kustomization.at("patchesStrategicMerge");
     if paths.items().is_empty() {
         return Ok(Vec::new());
@@ -44,15 +45,15 @@ pub(super) fn read_strategic_merge(
         Ok(patches) => Ok(patches),
         Err(_) => {
             let text = loader.read(item.text())?;
-            resource::read(&text).map_err(|error| with_file_name(&error, item.text()))
+            resource::read(&text).map_err(|error| with_file_name(&error, item.text()).into())
         }
     };
-    let all = paths.items().iter().map(read).collect::<Result<Vec<_>, String>>();
+    let all = paths.items().iter().map(read).collect::<Result<Vec<_>, Printout>>();
     let config = || Value::map([("paths", paths.clone())]);
     let all = all.map(|all| all.concat()).and_then(|all| match all.is_empty() {
         true => {
             let paths: Vec<&str> = paths.items().iter().map(Value::text).collect();
-            Err(format!("patch appears to be empty; files=[{}], Patch=", paths.join(" ")))
+            Err(format!("patch appears to be empty; files=[{}], Patch=", paths.join(" ")).into())
         }
         false => Ok(all),
     });
@@ -78,7 +79,7 @@ pub(super) fn with_file_name(error: &str, file: &str) -> String {
 }
 
 /// Loads `patches`.
-pub(super) fn read(kustomization: &Value, loader: &Loader<'_>) -> Result<Vec<Patch>, String> {
+pub(super) fn read(kustomization: &Value, loader: &Loader<'_>) -> Result<Vec<Patch>, Printout> {
     let read = |item: &Value| {
         read_one(item, loader)
             .map_err(|error| plugin_config_error("PatchTransformer", item, &error))
@@ -86,30 +87,38 @@ pub(super) fn read(kustomization: &Value, loader: &Loader<'_>) -> Result<Vec<Pat
     kustomization.at("patches").items().iter().map(read).collect()
 }
 
-fn read_one(item: &Value, loader: &Loader<'_>) -> Result<Patch, String> {
+fn read_one(item: &Value, loader: &Loader<'_>) -> Result<Patch, Printout> {
     let text = item.at("patch").text().trim();
     let path = item.at("path").text();
     let config = || manifest::to_yaml(item);
     let (text, source) = match (text, path) {
-        ("", "") => return Err(format!("must specify one of patch and path in\n{}", config())),
+        ("", "") => {
+            return Err(format!("must specify one of patch and path in\n{}", config()).into());
+        }
         (text, "") => (Str::from(text), format!("[patch: {text:?}]")),
         ("", path) => {
             let text = loader.read(path).map_err(|error| {
-                format!("failed to get the patch file from path({path}): {error}")
+                wrap!(error, "failed to get the patch file from path({path}): {error}")
             })?;
             (text, format!("[path: {path:?}]"))
         }
         _ => {
-            return Err(format!("patch and path can't be set at the same time\n{}", config()));
+            return Err(
+                format!("patch and path can't be set at the same time\n{}", config()).into()
+            );
         }
     };
     let body = match (resource::read(&text), operations(&text)) {
         (Ok(merge), Ok(json)) if !merge.is_empty() && !json.items().is_empty() => {
-            return Err(format!("illegally qualifies as both an SM and JSON patch: {source}"));
+            return Err(
+                format!("illegally qualifies as both an SM and JSON patch: {source}").into()
+            );
         }
         (Ok(patches), _) => PatchBody::StrategicMerge(patches),
         (Err(_), Ok(operations)) => PatchBody::Json(operations),
-        (Err(_), Err(_)) => return Err(format!("unable to parse SM or JSON patch from {source}")),
+        (Err(_), Err(_)) => {
+            return Err(format!("unable to parse SM or JSON patch from {source}").into());
+        }
     };
     let is_on = |name: &str| item.at("options").at(name).as_bool() == Some(true);
     let target = item.at("target");
@@ -142,7 +151,10 @@ fn operations(text: &str) -> Result<Value, String> {
 }
 
 /// Loads `patchesJson6902`.
-pub(super) fn read_json(kustomization: &Value, loader: &Loader<'_>) -> Result<Vec<Patch>, String> {
+pub(super) fn read_json(
+    kustomization: &Value,
+    loader: &Loader<'_>,
+) -> Result<Vec<Patch>, Printout> {
     let read = |item: &Value| {
         let config = [("jsonOp", "patch"), ("path", "path"), ("target", "target")];
         let present = config.into_iter().filter(|(_, field)| !item.at(field).is_empty());
@@ -155,25 +167,25 @@ pub(super) fn read_json(kustomization: &Value, loader: &Loader<'_>) -> Result<Ve
     kustomization.at("patchesJson6902").items().iter().map(read).collect()
 }
 
-fn read_one_json(item: &Value, loader: &Loader<'_>) -> Result<Patch, String> {
+fn read_one_json(item: &Value, loader: &Loader<'_>) -> Result<Patch, Printout> {
     let target = item.at("target");
     let text = item.at("patch").text();
     let path = item.at("path").text();
     if target.at("name").text().is_empty() {
-        return Err("must specify the target name".to_owned());
+        return Err("must specify the target name".into());
     }
     let text = match (text, path) {
-        ("", "") => return Err("empty file path and empty jsonOp".to_owned()),
+        ("", "") => return Err("empty file path and empty jsonOp".into()),
         (text, "") => Str::from(text),
         ("", path) => loader.read(path)?,
-        _ => return Err("must specify a file path or jsonOp, not both".to_owned()),
+        _ => return Err("must specify a file path or jsonOp, not both".into()),
     };
     if text.is_empty() {
-        return Err(format!("patch file '{path}' empty seems to be empty"));
+        return Err(format!("patch file '{path}' empty seems to be empty").into());
     }
     let operations = operations(&text).map_err(|error| format!("decoding {text}: {error}"))?;
     if operations.items().is_empty() {
-        return Err(format!("patch appears to be empty; file={path}, JsonOp={text}"));
+        return Err(format!("patch appears to be empty; file={path}, JsonOp={text}").into());
     }
     Ok(Patch {
         body: PatchBody::Json(operations),

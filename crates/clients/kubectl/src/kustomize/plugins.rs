@@ -11,15 +11,15 @@ use super::resmap::ResMap;
 use super::resource::{Resource, scalar};
 use super::{generators, names, target};
 use orrery_api::{Fields, Value};
-use orrery_sim::format_declined;
+use orrery_sim::{Printout, declined};
 
 /// Returns the kind of a built-in plugin; empty for an external program.
 fn builtin_kind(plugin: &Value) -> &str {
     if plugin.at("apiVersion").text() == "builtin" { plugin.at("kind").text() } else { "" }
 }
 
-fn not_simulated(plugin: &Value) -> String {
-    format_declined!("the plugin {} is not part of this simulation", ResId::of(plugin))
+fn not_simulated(plugin: &Value) -> Printout {
+    declined!("the plugin {} is not part of this simulation", ResId::of(plugin))
 }
 
 /// Returns a field whose name may be in any case, as Go reads it.
@@ -34,7 +34,7 @@ fn strings(map: &Value) -> Value {
     all.map(|(key, it)| (key.clone(), scalar(it).into())).collect::<Fields>().into()
 }
 
-pub(super) fn generate(plugin: &Value, loader: &Loader<'_>) -> Result<Resource, String> {
+pub(super) fn generate(plugin: &Value, loader: &Loader<'_>) -> Result<Resource, Printout> {
     let kind = match builtin_kind(plugin) {
         "ConfigMapGenerator" => "ConfigMap",
         "SecretGenerator" => "Secret",
@@ -44,24 +44,24 @@ pub(super) fn generate(plugin: &Value, loader: &Loader<'_>) -> Result<Resource, 
     for name in ["name", "namespace"].into_iter().filter(|it| plugin.at(it).is_empty()) {
         *args.entry(name) = plugin.at("metadata").at(name).clone();
     }
-    generators::generate(kind, &args, &Value::Null, loader)
+    Ok(generators::generate(kind, &args, &Value::Null, loader)?)
 }
 
 pub(super) fn transform(
     resources: &mut ResMap,
     plugin: &Value,
     loader: &Loader<'_>,
-) -> Result<(), String> {
+) -> Result<(), Printout> {
     let specs: Vec<_> = field(plugin, "fieldSpecs").items().iter().map(FieldSpec::read).collect();
     let config = TransformerConfig::only(&specs);
     if builtin_kind(plugin) == "NamespaceTransformer" {
         let name = plugin.at("metadata").at("namespace").text();
-        return names::namespace(resources, &config, name, plugin);
+        return Ok(names::namespace(resources, &config, name, plugin)?);
     }
     target::transform(resources, &config, &as_kustomization(plugin)?, loader)
 }
 
-fn as_kustomization(plugin: &Value) -> Result<Value, String> {
+fn as_kustomization(plugin: &Value) -> Result<Value, Printout> {
     let get = |name| field(plugin, name);
     let with = |name: &str, value| Value::map([(name, value)]);
     let listing = |name, item: Value| with(name, vec![item].into());

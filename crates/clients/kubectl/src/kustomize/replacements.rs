@@ -12,32 +12,33 @@ use super::resource::{self, scalar};
 use super::target::plugin_config_error;
 use orrery_api::{Value, quote};
 use orrery_manifest as manifest;
+use orrery_sim::Printout;
 
 /// Loads a kustomization's replacements, both inline and from files.
-pub(super) fn read(kustomization: &Value, loader: &Loader<'_>) -> Result<Vec<Value>, String> {
+pub(super) fn read(kustomization: &Value, loader: &Loader<'_>) -> Result<Vec<Value>, Printout> {
     let all = kustomization.at("replacements");
     let config = || Value::map([("Replacements", all.clone())]);
     let read = all.items().iter().map(|item| read_one(item, loader));
-    let read = read.collect::<Result<Vec<_>, String>>().map(|all| all.concat());
+    let read = read.collect::<Result<Vec<_>, Printout>>().map(|all| all.concat());
     read.map_err(|error| plugin_config_error("ReplacementTransformer", &config(), &error))
 }
 
-fn read_one(item: &Value, loader: &Loader<'_>) -> Result<Vec<Value>, String> {
+fn read_one(item: &Value, loader: &Loader<'_>) -> Result<Vec<Value>, Printout> {
     let path = item.at("path").text();
     if path.is_empty() {
         return Ok(vec![item.clone()]);
     }
     if !item.at("source").is_null() || !item.at("targets").items().is_empty() {
-        return Err("cannot specify both path and inline replacement".to_owned());
+        return Err("cannot specify both path and inline replacement".into());
     }
     let (documents, error) = manifest::read(&loader.read(path)?);
     if let Some(error) = error {
-        return Err(resource::yaml_error_message(&error).to_owned());
+        return Err(resource::yaml_error_message(&error).into());
     }
     let value = documents.into_iter().next().map(|document| document.value).unwrap_or_default();
     match &value {
         Value::List(items) => {
-            items.iter().map(|item| fields::read("ReplacementField", item)).collect()
+            items.iter().map(|item| Ok(fields::read("ReplacementField", item)?)).collect()
         }
         Value::Map(_) => Ok(vec![fields::read("ReplacementField", &value)?]),
         _ => {

@@ -15,7 +15,7 @@ use super::{
 };
 use orrery_api::{Fields, Str, Value, quote};
 use orrery_manifest as manifest;
-use orrery_sim::format_declined;
+use orrery_sim::{Printout, declined, wrap};
 
 const MAX_DIRS: usize = 200;
 const MAX_DEPTH: usize = 30;
@@ -47,14 +47,22 @@ const DEPRECATED_FIELDS: [(&str, &str, &str); 6] = [
 
 /// Builds the kustomization at the loader's root. Deprecated fields and unused vars are reported in
 /// `warnings`.
-pub(super) fn build(loader: &Loader<'_>, warnings: &mut Vec<String>) -> Result<Vec<Value>, String> {
+pub(super) fn build(
+    loader: &Loader<'_>,
+    warnings: &mut Vec<String>,
+) -> Result<Vec<Value>, Printout> {
     KustomizeBuilder { warnings, dirs_loaded: 0 }.build(loader)
 }
 
 /// Formats the error for an invalid built-in plugin configuration. Models configureBuiltinPlugin.
-pub(super) fn plugin_config_error(plugin: &str, config: &Value, error: &str) -> String {
+pub(super) fn plugin_config_error(
+    plugin: &str,
+    config: &Value,
+    error: impl Into<Printout>,
+) -> Printout {
     let config = manifest::to_yaml(config);
-    format!("trouble configuring builtin {plugin} with config: `\n{config}`: {error}")
+    Printout::from(format!("trouble configuring builtin {plugin} with config: `\n{config}`: "))
+        + error
 }
 
 /// The resources, transformer configuration and vars accumulated so far.
@@ -71,7 +79,7 @@ struct KustomizeBuilder<'a> {
 }
 
 impl KustomizeBuilder<'_> {
-    fn build(&mut self, loader: &Loader<'_>) -> Result<Vec<Value>, String> {
+    fn build(&mut self, loader: &Loader<'_>) -> Result<Vec<Value>, Printout> {
         let kustomization = self.load(loader)?;
         let Accumulator { mut resources, config, variables } =
             self.accumulate(loader, &kustomization, Accumulator::default())?;
@@ -87,11 +95,11 @@ impl KustomizeBuilder<'_> {
             local.is_null() || resource::scalar(local) == "false"
         });
         order::sort(&mut resources, kustomization.at("sortOptions"))?;
-        resources.0.into_iter().map(resource::Resource::into_value).collect()
+        resources.0.into_iter().map(|it| Ok(it.into_value()?)).collect()
     }
 
     /// Loads and validates the kustomization file at the loader's root.
-    fn load(&mut self, loader: &Loader<'_>) -> Result<Value, String> {
+    fn load(&mut self, loader: &Loader<'_>) -> Result<Value, Printout> {
         let mut found = FILE_NAMES.iter().filter_map(|file| loader.read(file).ok());
         let text = found.next().ok_or_else(|| {
             let [first, second, third] = FILE_NAMES;
@@ -101,12 +109,14 @@ impl KustomizeBuilder<'_> {
             )
         })?;
         if found.next().is_some() {
-            return Err(format!("Found multiple kustomization files under: {}\n", loader.root));
+            return Err(
+                format!("Found multiple kustomization files under: {}\n", loader.root).into()
+            );
         }
         let invalid = |reason: &str| format!("invalid Kustomization: {reason}");
         let (documents, error) = manifest::read_as(&text, manifest::Dialect::UNMARSHAL);
         let value = match (documents.into_iter().next(), error) {
-            (None, Some(error)) => return Err(invalid(resource::yaml_error_message(&error))),
+            (None, Some(error)) => return Err(invalid(resource::yaml_error_message(&error)).into()),
             (document, _) => document.map(|document| document.value).unwrap_or_default(),
         };
         let mut kustomization =
@@ -136,10 +146,10 @@ impl KustomizeBuilder<'_> {
         loader: &Loader<'_>,
         kustomization: &Value,
         mut acc: Accumulator,
-    ) -> Result<Accumulator, String> {
+    ) -> Result<Accumulator, Printout> {
         for path in kustomization.at("resources").items() {
             self.accumulate_entry(loader, path.text(), &mut acc)
-                .map_err(|error| format!("accumulating resources: {error}"))?;
+                .map_err(|error| wrap!(error, "accumulating resources: {error}"))?;
         }
         let mut config = TransformerConfig::builtin();
         for path in kustomization.at("configurations").items() {
@@ -159,7 +169,7 @@ impl KustomizeBuilder<'_> {
         for path in kustomization.at("components").items() {
             acc = self
                 .accumulate_component(loader, path.text(), acc)
-                .map_err(|error| format!("accumulating components: {error}"))?;
+                .map_err(|error| wrap!(error, "accumulating components: {error}"))?;
         }
         transform(&mut acc.resources, &acc.config, kustomization, loader)?;
         for plugin in self.load_plugins(loader, kustomization.at("transformers"))?.0 {
@@ -170,7 +180,7 @@ impl KustomizeBuilder<'_> {
     }
 
     /// Loads the configurations of plugins: the inline ones, then those in files and directories.
-    fn load_plugins(&mut self, loader: &Loader<'_>, entries: &Value) -> Result<ResMap, String> {
+    fn load_plugins(&mut self, loader: &Loader<'_>, entries: &Value) -> Result<ResMap, Printout> {
         let mut acc = Accumulator::default();
         let mut paths = Vec::new();
         for entry in entries.items().iter().map(Value::text) {
@@ -191,18 +201,18 @@ impl KustomizeBuilder<'_> {
         loader: &Loader<'_>,
         path: &str,
         acc: &mut Accumulator,
-    ) -> Result<(), String> {
+    ) -> Result<(), Printout> {
         let read = loader.read(path).and_then(|text| {
-            resource::read(&text).map_err(|error| patches::with_file_name(&error, path))
+            resource::read(&text).map_err(|error| patches::with_file_name(&error, path).into())
         });
         let file_error = match read {
-            Err(error) => format!("accumulating resources from '{path}': {error}"),
+            Err(error) => wrap!(error, "accumulating resources from '{path}': {error}"),
             Ok(resources) => match acc.resources.append_all(resources) {
                 Ok(()) => return Ok(()),
-                Err(error) => format!("merging resources from '{path}': {error}"),
+                Err(error) => format!("merging resources from '{path}': {error}").into(),
             },
         };
-        if file_error.contains("MalformedYAMLError") || loader::is_remote(path) {
+        if file_error.as_str().contains("MalformedYAMLError") || loader::is_remote(path) {
             return Err(file_error);
         }
         let inner = loader.enter(path).and_then(|inner| {
@@ -210,11 +220,11 @@ impl KustomizeBuilder<'_> {
             let root = &inner.root;
             let added = self.accumulate(&inner, &kustomization, Accumulator::default());
             let added = added
-                .map_err(|error| format!("recursed accumulation of path '{root}': {error}"))?;
+                .map_err(|error| wrap!(error, "recursed accumulation of path '{root}': {error}"))?;
             acc.merge(added)
-                .map_err(|error| format!("recursed merging from path '{root}': {error}"))
+                .map_err(|error| wrap!(error, "recursed merging from path '{root}': {error}"))
         });
-        inner.map_err(|error| format!("accumulation err='{file_error}': {error}"))
+        inner.map_err(|error| wrap!(file_error, "accumulation err='{file_error}': ") + error)
     }
 
     /// Applies a component to everything accumulated so far.
@@ -223,27 +233,29 @@ impl KustomizeBuilder<'_> {
         loader: &Loader<'_>,
         path: &str,
         acc: Accumulator,
-    ) -> Result<Accumulator, String> {
+    ) -> Result<Accumulator, Printout> {
         let quoted = |error: &str| quote(&error.chars().take(MAX_ERROR_LEN).collect::<String>());
-        let inner = loader.enter(path).map_err(|error| format!("loader.New {}", quoted(&error)))?;
+        let inner =
+            loader.enter(path).map_err(|error| wrap!(error, "loader.New {}", quoted(error)))?;
         let changed = self.load_nested(&inner, "Component").and_then(|kustomization| {
             let changed = self.accumulate(&inner, &kustomization, acc);
-            changed
-                .map_err(|error| format!("recursed accumulation of path '{}': {error}", inner.root))
+            changed.map_err(|error| {
+                wrap!(error, "recursed accumulation of path '{}': {error}", inner.root)
+            })
         });
-        changed.map_err(|error| format!("accumulateDirectory: {}", quoted(&error)))
+        changed.map_err(|error| wrap!(error, "accumulateDirectory: {}", quoted(error)))
     }
 
     /// Loads a referenced kustomization, enforcing the limits and the expected `kind`.
-    fn load_nested(&mut self, loader: &Loader<'_>, kind: &str) -> Result<Value, String> {
+    fn load_nested(&mut self, loader: &Loader<'_>, kind: &str) -> Result<Value, Printout> {
         let root = &loader.root;
         self.dirs_loaded += 1;
         if self.dirs_loaded > MAX_DIRS || loader.depth() > MAX_DEPTH {
-            return Err(format!("too many kustomizations lead to '{root}'"));
+            return Err(format!("too many kustomizations lead to '{root}'").into());
         }
         let kustomization = self
             .load(loader)
-            .map_err(|error| format!("couldn't make target for path '{root}': {error}"))?;
+            .map_err(|error| wrap!(error, "couldn't make target for path '{root}': {error}"))?;
         let found = match kustomization.at("kind").text() {
             "" => "Kustomization",
             kind => kind,
@@ -251,9 +263,11 @@ impl KustomizeBuilder<'_> {
         match (kind, found) {
             ("Component", "Component") => Ok(kustomization),
             ("Component", found) => {
-                Err(format!("expected kind 'Component' for path '{root}' but got '{found}'"))
+                Err(format!("expected kind 'Component' for path '{root}' but got '{found}'").into())
             }
-            (_, "Component") => Err(format!("expected kind != 'Component' for path '{root}'")),
+            (_, "Component") => {
+                Err(format!("expected kind != 'Component' for path '{root}'").into())
+            }
             _ => Ok(kustomization),
         }
     }
@@ -261,22 +275,22 @@ impl KustomizeBuilder<'_> {
 
 impl Accumulator {
     /// Merges in the result of another kustomization.
-    fn merge(&mut self, other: Self) -> Result<(), String> {
+    fn merge(&mut self, other: Self) -> Result<(), Printout> {
         self.resources.append_all(other.resources.0)?;
         self.config.merge(&other.config)?;
-        variables::merge(&mut self.variables, other.variables)
+        Ok(variables::merge(&mut self.variables, other.variables)?)
     }
 }
 
 /// Rejects a kustomization that is empty, has the wrong kind or API version, or uses a field that
 /// is not simulated.
-fn validate(kustomization: &Value, loader: &Loader<'_>) -> Result<(), String> {
+fn validate(kustomization: &Value, loader: &Loader<'_>) -> Result<(), Printout> {
     let mut fields = kustomization.as_map().into_iter().flat_map(Fields::iter);
     let is_content = |(name, value): &(&Str, &Value)| {
         !matches!(name.as_str(), "apiVersion" | "kind") && **value != Value::from("")
     };
     if !fields.any(|field| is_content(&field)) {
-        return Err("kustomization.yaml is empty".to_owned());
+        return Err("kustomization.yaml is empty".into());
     }
     let kind = kustomization.at("kind").text();
     let version = kustomization.at("apiVersion").text();
@@ -294,13 +308,12 @@ fn validate(kustomization: &Value, loader: &Loader<'_>) -> Result<(), String> {
     if !errors.is_empty() {
         let root = &loader.root;
         let errors = errors.join("\n");
-        return Err(format!("Failed to read kustomization file under {root}:\n{errors}"));
+        return Err(format!("Failed to read kustomization file under {root}:\n{errors}").into());
     }
     match UNSUPPORTED_FIELDS.iter().find(|name| !kustomization.at(name).is_empty()) {
-        Some(name) => Err(format_declined!(
-            "the field '{name}' in '{}' is not part of this simulation",
-            loader.root
-        )),
+        Some(name) => {
+            Err(declined!("the field '{name}' in '{}' is not part of this simulation", loader.root))
+        }
         None => Ok(()),
     }
 }
@@ -311,7 +324,7 @@ pub(super) fn transform(
     config: &TransformerConfig,
     kustomization: &Value,
     loader: &Loader<'_>,
-) -> Result<(), String> {
+) -> Result<(), Printout> {
     let merges = patches::read_strategic_merge(kustomization, loader)?;
     let changes = patches::read(kustomization, loader)?;
     let operations = patches::read_json(kustomization, loader)?;
@@ -330,5 +343,5 @@ pub(super) fn transform(
     operations.iter().try_for_each(|patch| patch.apply(resources))?;
     images::scale(resources, config, kustomization)?;
     images::replace(resources, config, kustomization)?;
-    replacements::apply(resources, &replacements)
+    Ok(replacements::apply(resources, &replacements)?)
 }

@@ -13,7 +13,7 @@ fn built(pod: &str, patch: &str, kustomization: &str) -> Value {
     build(&format!("{POD}{pod}"), &format!("{POD}{patch}"), kustomization).unwrap()
 }
 
-fn build(object: &str, patch: &str, kustomization: &str) -> Result<Value, String> {
+fn build(object: &str, patch: &str, kustomization: &str) -> Result<Value, orrery_sim::Printout> {
     let mut files = Files::default();
     for (name, text) in [
         ("object.yaml", object),
@@ -112,7 +112,12 @@ fn a_subject_with_a_blank_namespace_is_refused() {
 kind: RoleBinding
 metadata: {name: a}
 subjects: [{kind: ServiceAccount, name: a, namespace: null}]";
-    assert!(build(binding, "", "").unwrap_err().starts_with("Invalid Input: namespace is blank"));
+    assert!(
+        build(binding, "", "")
+            .unwrap_err()
+            .as_str()
+            .starts_with("Invalid Input: namespace is blank")
+    );
 }
 
 #[test]

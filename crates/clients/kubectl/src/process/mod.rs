@@ -275,6 +275,7 @@ impl Process {
     /// Handles a server message. Like the other `on_*` methods, returns whether the step can
     /// resume.
     fn on_message(&mut self, now: Time, message: ToClient) -> bool {
+        let declines = matches!(message, ToClient::Declining(..));
         match self.client.receive(message) {
             Some(Inbound::Response(_, response)) if self.waiting == Some(WaitState::Response) => {
                 self.recorder.on_response(&response);
@@ -288,7 +289,9 @@ impl Process {
                 self.on_tunnel_message(now, &text)
             }
             Some(Inbound::Text(Token::Stream(number), text)) => {
-                let text = self.recorder.on_text(text);
+                if declines {
+                    self.recorder.on_declining(&text);
+                }
                 let visible = match &mut self.tty {
                     Some(tty) => tty.filter_output(text),
                     None => text,

@@ -5,7 +5,6 @@ use std::sync::Arc;
 use orrery_api::rpc::{Call, Request, Response, ResponseBody, WatchEvent};
 use orrery_api::{Key, Object, Resource, Status, Str};
 use orrery_cli_runtime::results::{Cause, Effect, Failure, Read, Results, Write};
-use orrery_sim::decline;
 
 use super::ProcessSpec;
 use crate::command::{self, ResolvedCommand};
@@ -77,11 +76,9 @@ impl Recorder {
         self.read(events.iter().filter_map(WatchEvent::object));
     }
 
-    /// Returns a message of a container's stream without the mark of a declined request.
-    pub(super) fn on_text(&mut self, text: Str) -> Str {
-        let Some(plain) = text.strip_prefix(decline::MARK) else { return text };
-        self.results.add_declined(plain.trim_start_matches(char::is_control));
-        plain.into()
+    /// Notes a chunk of a container's stream in which its program declines something.
+    pub(super) fn on_declining(&mut self, text: &str) {
+        self.results.add_declined(text.trim_start_matches(char::is_control));
     }
 
     pub(super) fn on_unchanged(&mut self, object: Object) {
@@ -133,8 +130,8 @@ impl Recorder {
         for error in error.map(Error::leaves).unwrap_or_default() {
             let message = error.message();
             // kubectl puts what it was doing before the server's message.
-            if self.refusals.iter().all(|it| !message.ends_with(it.2.message.as_str())) {
-                let text = decline::unmarked(error.report().trim_end());
+            if self.refusals.iter().all(|it| !message.as_str().ends_with(it.2.message.as_str())) {
+                let text = error.report().as_str().trim_end().to_owned();
                 let cause = self.cause_of(error, namespace);
                 self.results.add_failure(Failure { text, cause });
             }
@@ -173,7 +170,7 @@ fn refusal_text(resource: Resource, key: &Key, status: &Status) -> String {
         Some(reason) => {
             format!("The {} \"{}\" is invalid{reason}", resource.info().kind, key.name())
         }
-        None => Error::from(status.clone()).report().trim_end().to_owned(),
+        None => Error::from(status.clone()).report().as_str().trim_end().to_owned(),
     }
 }
 

@@ -111,7 +111,7 @@ impl AttachedRun {
                 Err(error) => ctx.eprintln(format!(
                     "warning: couldn't attach to pod/{container}, falling back to streaming logs: \
                      {}",
-                    error.message()
+                    error.message().as_str()
                 )),
             }
         }

@@ -23,7 +23,7 @@ use crate::message::Out;
 use address::{LibraryManifest, is_github_page, is_official_example};
 use orrery_api::{HttpResponse, Str, quote};
 use orrery_kubectl::manifests;
-use orrery_sim::{Duration, Map, Time, VecSet, declined};
+use orrery_sim::{Duration, Map, Printout, Time, VecSet, declined, wrap};
 use orrery_userland::net::{NetRequest, NetResult, reason_phrase};
 
 /// The simulated time for which a program waits for a download.
@@ -83,19 +83,19 @@ impl FromStr for DownloadError {
 
 impl DownloadError {
     /// Returns the error that kubectl prints.
-    fn kubectl_message(self, url: &str) -> Str {
+    fn kubectl_message(self, url: &str) -> Printout {
         let reason = match self {
             Self::Status(code) => {
                 let status = format!("{code} {}", reason_phrase(code));
-                format!("server reported {}, status code={code}", status.trim_end())
+                format!("server reported {}, status code={code}", status.trim_end()).into()
             }
             Self::Offline | Self::Unsupported => {
-                declined!("the simulation has no internet").to_owned()
+                declined!("the simulation has no internet")
             }
-            Self::Declined => "the download was canceled".to_owned(),
-            _ => "the download failed".to_owned(),
+            Self::Declined => "the download was canceled".into(),
+            _ => "the download failed".into(),
         };
-        format!("unable to read URL {}, {reason}", quote(url)).into()
+        wrap!(reason, "unable to read URL {}, {reason}", quote(url))
     }
 }
 

@@ -145,11 +145,10 @@ impl Apiserver {
                 self.fail_proxied(job, status, out);
             }
             FromNode::More(id, text) => {
-                let Some(proxied) = self.proxied.get(&id) else { return };
-                if let Some((client, client_id)) = proxied.job.client {
-                    let frames = ToClient::Frames(client_id, List::default(), text);
-                    out.send_after(self.settings.costs.notify, client, Message::Client(frames));
-                }
+                self.relay(id, |id| ToClient::Frames(id, List::default(), text), out);
+            }
+            FromNode::Declining(id, text) => {
+                self.relay(id, |id| ToClient::Declining(id, text), out);
             }
             FromNode::End(id) => {
                 let Some(proxied) = self.proxied.remove(&id) else { return };
@@ -161,6 +160,14 @@ impl Apiserver {
                 self.finish(proxied.job, Err(status), out);
             }
         }
+    }
+
+    /// Sends a chunk of the proxied request `id` on, under the ID that its client knows.
+    fn relay(&self, id: u32, chunk: impl FnOnce(u32) -> ToClient, out: &mut Out) {
+        let Some((client, client_id)) = self.proxied.get(&id).and_then(|it| it.job.client) else {
+            return;
+        };
+        out.send_after(self.settings.costs.notify, client, Message::Client(chunk(client_id)));
     }
 
     /// Ends the requests proxied to a node whose connection broke or was never established.

@@ -136,7 +136,7 @@ impl Apiserver {
         let (id, response) = match &message {
             FromNode::Answer(id, response) => (*id, Some(response)),
             FromNode::Refused(id) | FromNode::End(id) => (*id, None),
-            FromNode::More(..) => return Some(message),
+            FromNode::More(..) | FromNode::Declining(..) => return Some(message),
         };
         let Some(pending) = self.webhook_calls.remove(&id) else { return Some(message) };
         let result = match response {

@@ -1,7 +1,7 @@
 //! What to do instead of the commands of docker, git, kind and minikube that are not simulated.
 
 use orrery_machines::tools::ToolResult;
-use orrery_sim::format_declined;
+use orrery_sim::declined;
 
 use super::adoption::KEPT;
 
@@ -24,7 +24,7 @@ pub(super) fn refusal(program: &str, args: &[&str]) -> ToolResult {
         _ => minikube(&words),
     };
     let typed = [&[program], &words[..]].concat().join(" ");
-    ToolResult::failed(2, format_declined!("{typed} is not simulated\n{advice}\n"))
+    ToolResult::failed(2, declined!("{typed} is not simulated\n{advice}\n"))
 }
 
 fn docker(words: &[&str]) -> &'static str {

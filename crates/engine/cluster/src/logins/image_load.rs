@@ -6,7 +6,7 @@ use orrery_api::quote;
 use orrery_kubelet::cri::Reference;
 use orrery_machines::tools::ToolResult;
 use orrery_sim::support::Table;
-use orrery_sim::{HostId, declined};
+use orrery_sim::{HostId, Printout, declined, wrap};
 use orrery_userland::getopt::{Flags, Style};
 
 use super::script::{Outcome, noted};
@@ -22,20 +22,20 @@ impl Cluster {
         let tables = [Table::of(include_str!("image_load.support"), name)];
         let args = Flags::new(program, &tables, Style::Pflag).parse(rest)?;
         let loaded = self.load_images(&args.operands, &args.values("nodes"));
-        loaded.map_err(|reason| ToolResult::failed(1, format!("{program}: {reason}\n")))?;
+        loaded.map_err(|reason| ToolResult::failed(1, wrap!(reason, "{program}: {reason}\n")))?;
         let images = args.operands.join(", ");
         Ok(noted(&format!("Orrery loaded {images} by name only, without contents.")))
     }
 
     /// Loads images onto the nodes in these comma-separated lists, or onto all that are on.
-    fn load_images(&mut self, images: &[&str], nodes: &[&str]) -> Result<(), String> {
+    fn load_images(&mut self, images: &[&str], nodes: &[&str]) -> Result<(), Printout> {
         if !(1..=IMAGES_MAX).contains(&images.len()) {
-            return Err(format!("name 1 to {IMAGES_MAX} images"));
+            return Err(format!("name 1 to {IMAGES_MAX} images").into());
         }
         let mut references = Vec::new();
         for image in images {
             if [".tar", ".tar.gz", ".tgz"].iter().any(|it| image.ends_with(it)) {
-                return Err(declined!("loading an archive is not simulated").into());
+                return Err(declined!("loading an archive is not simulated"));
             }
             references.push(Reference::parse(image).map_err(|error| error.to_string())?);
         }

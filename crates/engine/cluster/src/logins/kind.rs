@@ -3,7 +3,7 @@
 use orrery_api::{Resource, Value, quote};
 use orrery_machines::tools::ToolResult;
 use orrery_sim::support::Table;
-use orrery_sim::{HostId, format_declined};
+use orrery_sim::{HostId, Printout, declined};
 use orrery_terminal::HostResult;
 use orrery_userland::files::absolute_path;
 use orrery_userland::getopt::{Args, Flags, Style};
@@ -68,7 +68,7 @@ impl Cluster {
         );
         script += &note(&self.adoption_notice());
         if args.has("config") {
-            script += &note(&config_notice(&config));
+            script += &orrery_userland::shell::eprint_command(&(config_notice(&config) + "\n"));
         }
         script += &self.add_context(&context, caller.host).map_err(|it| not_created(&it))?;
         script += &use_context(&context);
@@ -123,17 +123,17 @@ fn not_created(reason: &str) -> ToolResult {
 
 /// Says what becomes of a configuration. One that changes how the API behaves is declined, because
 /// the commands after it would test another cluster than their author's.
-fn config_notice(config: &Value) -> String {
+fn config_notice(config: &Value) -> Printout {
     let owners = config.at("nodes").items().iter().chain([config]);
     let mut patches = owners.flat_map(|it| it.at("kubeadmConfigPatches").items());
     let changes_api = patches.any(|patch| patch.text().contains("ClusterConfiguration"))
         || !config.at("featureGates").is_empty()
         || !config.at("runtimeConfig").is_empty();
     match changes_api {
-        true => format_declined!("! The control plane's settings in --config are not simulated"),
+        true => declined!("! The control plane's settings in --config are not simulated"),
         false => "! The cluster keeps its nodes and its network: the labels, mounts, port \
                   mappings and other settings in --config have no effect here"
-            .to_owned(),
+            .into(),
     }
 }
 

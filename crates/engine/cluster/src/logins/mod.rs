@@ -380,7 +380,7 @@ impl Cluster {
                         continue;
                     };
                     let (text, exit_code) = kubelet.run_in(pod, &container, &args, self.sim.now);
-                    output.push((Stream::Out, text));
+                    output.push((Stream::Out, text.into()));
                     code = exit_code;
                     let timer = kubelet::Input::Timer(kubelet::Timer::Pod(pod));
                     self.run_kubelet(host, timer, record, sink);

@@ -10,12 +10,12 @@ use super::shell_word;
 pub(super) type Outcome = Result<HostResult, ToolResult>;
 
 pub(super) fn printed(text: String) -> HostResult {
-    HostResult::Done(vec![(Stream::Out, text)], 0)
+    HostResult::Done(vec![(Stream::Out, text.into())], 0)
 }
 
 /// Succeeds with one line on stderr.
 pub(super) fn noted(text: &str) -> HostResult {
-    HostResult::Done(vec![(Stream::Err, format!("{text}\n"))], 0)
+    HostResult::Done(vec![(Stream::Err, format!("{text}\n").into())], 0)
 }
 
 pub(super) fn exec(command: &[&str], args: &[&str]) -> HostResult {

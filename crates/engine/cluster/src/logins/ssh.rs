@@ -4,7 +4,7 @@ use crate::Cluster;
 use crate::config::Style;
 use orrery_machines::ssh::{self, Invocation};
 use orrery_machines::tools::ToolResult;
-use orrery_sim::{Duration, HostId};
+use orrery_sim::{Duration, HostId, Printout, wrap};
 use orrery_terminal::{self as terminal, HostResult, ROOT_HOME};
 use orrery_userland::files::{Entry, absolute_path};
 use orrery_userland::{Files as _, Stream};
@@ -107,9 +107,9 @@ impl Cluster {
             let name = source.rsplit('/').next().unwrap_or_default();
             let path = if is_dir { absolute_path(target, name) } else { target.clone() };
             let Some(files) = self.files_of_mut(*to) else { continue };
-            let tree = tree.map_err(|reason| format!("{source}: {reason}"));
+            let tree = tree.map_err(|reason| wrap!(reason, "{source}: {reason}"));
             if let Err(reason) = tree.and_then(|tree| ssh::write_tree(&path, tree, files)) {
-                result.output.push((Stream::Err, format!("scp: {reason}\n")));
+                result.output.push((Stream::Err, wrap!(reason, "scp: {reason}\n").into()));
                 result.code = 1;
             }
         }
@@ -123,8 +123,9 @@ impl Cluster {
         cwd: &str,
         from: HostId,
     ) -> Result<ToolResult, ToolResult> {
-        let log =
-            |code, text: &str| ToolResult::failed(code, format!("/usr/bin/ssh-copy-id: {text}\n"));
+        let log = |code, text: Printout| {
+            ToolResult::failed(code, wrap!(text, "/usr/bin/ssh-copy-id: {text}\n"))
+        };
         let [destination] = invocation.args.operands[..] else {
             return Err(ToolResult::failed(
                 1,
@@ -134,26 +135,27 @@ impl Cluster {
         let dirs = (self.user_on(from).1, cwd);
         let key =
             self.files_of(from).and_then(|files| ssh::public_key(&invocation.args, dirs, files));
-        let (path, key) = key.ok_or_else(|| log(1, "ERROR: No identities found"))?;
+        let (path, key) = key.ok_or_else(|| log(1, "ERROR: No identities found".into()))?;
         let host = self.connect(destination, invocation, from)?;
-        let mut result = log(0, &format!("INFO: Source of key(s) to be installed: \"{path}\""));
+        let mut result =
+            log(0, format!("INFO: Source of key(s) to be installed: \"{path}\"").into());
         let Some(files) = self.files_of_mut(host) else { return Ok(result) };
         let known = files.get(AUTHORIZED_KEYS).cloned().unwrap_or_default();
         if known.contains(key.as_str()) && !invocation.args.has("f") {
             let text =
                 "WARNING: All keys were skipped because they already exist on the remote system.";
-            result.output.extend(log(0, text).output);
+            result.output.extend(log(0, text.into()).output);
             return Ok(result);
         }
         let entry = Entry::text(format!("{known}{key}")).with_mode(0o600);
         (files.insert_with_parents(AUTHORIZED_KEYS, entry))
-            .map_err(|error| log(1, &format!("ERROR: {}", error.message())))?;
+            .map_err(|error| log(1, wrap!(error, "ERROR: {error}")))?;
         _ = files.set_mode("/root/.ssh", 0o700);
         let text = format!(
             "\nNumber of key(s) added: 1\n\nNow try logging into the machine, with:   \"ssh \
              '{destination}'\"\nand check to make sure that only the key(s) you wanted were added.\n\n"
         );
-        result.output.push((Stream::Out, text));
+        result.output.push((Stream::Out, text.into()));
         Ok(result)
     }
 }

@@ -2,7 +2,7 @@
 
 use orrery_api::Str;
 use orrery_machines::tools::ToolResult;
-use orrery_sim::{HostId, RecordId, format_declined};
+use orrery_sim::{HostId, RecordId, declined};
 
 use crate::{AnySink, Cluster};
 
@@ -19,7 +19,7 @@ impl Cluster {
         let args: Vec<&str> = args.iter().map(Str::as_str).collect();
         let [verb @ ("destroy" | "start"), name] = args[..] else {
             let typed = [&["virsh"], &args[..]].concat().join(" ");
-            return ToolResult::failed(2, format_declined!("{typed} is not simulated\n{USAGE}\n"));
+            return ToolResult::failed(2, declined!("{typed} is not simulated\n{USAGE}\n"));
         };
         let Some(host) = self.domain(name) else {
             return ToolResult::failed(1, format!("error: failed to get domain '{name}'\n\n"));

@@ -94,12 +94,18 @@ impl DataPlane<'_> {
         let argv: Vec<&str> = argv.iter().map(Str::as_str).collect();
         let Some((program, args)) = argv.split_first() else { return NetResult::UnknownHost };
         let program = program.rsplit('/').next().unwrap_or_default();
+        let is_busybox = image.contains("busybox") || image.contains("alpine");
+        // The old BusyBox reads no options.
+        let reads_options = program != "nslookup" || !is_old_busybox(image);
+        if reads_options && let Some(text) = tools::declined(program, args, is_busybox) {
+            return NetResult::Text(text, 1);
+        }
         let mut resolver = Resolver::clone(&source.resolver);
         let options = tools::Options::parse(program, args).unwrap_or_default();
         if let Some(name) = options.server {
             let Some(ip) = self.resolve_name(source, name, trace) else {
                 let text = format!("{program}: couldn't get address for '{name}': not found\n");
-                return NetResult::Text(text, 1);
+                return NetResult::Text(text.into(), 1);
             };
             resolver.servers = vec![ip];
         }
@@ -111,7 +117,7 @@ impl DataPlane<'_> {
         };
         let (text, code) = match program {
             "nslookup" if is_old_busybox(image) => tools::nslookup_of_old_busybox(call, query),
-            "nslookup" if image.contains("busybox") || image.contains("alpine") => {
+            "nslookup" if is_busybox => {
                 let (text, code) = tools::nslookup_of_busybox(call, query);
                 (
                     self.dns_refused_message(source).filter(|_| code != 0).unwrap_or_default()
@@ -124,7 +130,7 @@ impl DataPlane<'_> {
             "dig" => tools::dig(call, query),
             _ => tools::getent(call, query),
         };
-        NetResult::Text(text, code)
+        NetResult::Text(text.into(), code)
     }
 
     /// Sends a DNS query to a port of the pod's nameservers, over TCP if `is_tcp`, until one

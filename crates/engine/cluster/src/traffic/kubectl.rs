@@ -21,7 +21,7 @@ use orrery_cli_runtime::{self as cli, Out, ProcessEvent};
 use orrery_kubelet::Call;
 use orrery_network::{Packet, Transport};
 use orrery_sim::{
-    Address, Causes, Duration, Effect, HostId, Map, RecordId, Time, declined, format_declined,
+    Address, Causes, Duration, Effect, HostId, Map, Printout, RecordId, Time, declined,
 };
 use orrery_userland::Stream;
 use orrery_userland::net::{KubectlCommand, KubectlOutput, NetResult};
@@ -55,8 +55,8 @@ struct PodClient {
     has_response: bool,
 }
 
-fn failure(message: &str) -> NetResult {
-    let printed = vec![(Stream::Err, format!("{message}\n"))];
+fn failure(message: impl Into<Printout>) -> NetResult {
+    let printed = vec![(Stream::Err, message.into() + "\n")];
     NetResult::Kubectl(KubectlOutput { printed, exit: Some(1), ..Default::default() }.into())
 }
 
@@ -104,7 +104,7 @@ impl DataPlane<'_> {
         if self.traffic.pod_clients.running.values().filter(|it| it.pod == pod).count()
             >= PER_POD_MAX
         {
-            return Some(failure(&format_declined!(
+            return Some(failure(declined!(
                 "kubectl: simulation limit exceeded: more than {PER_POD_MAX} kubectl processes in a pod"
             )));
         }
@@ -112,7 +112,7 @@ impl DataPlane<'_> {
         let Some(address) = addresses.find(|it| !self.traffic.pod_clients.running.contains_key(it))
         else {
             let limit = port::POD_CLIENTS.len();
-            return Some(failure(&format_declined!(
+            return Some(failure(declined!(
                 "kubectl: simulation limit exceeded: more than {limit} kubectl processes on a node"
             )));
         };
@@ -154,7 +154,7 @@ impl DataPlane<'_> {
         let mut out = Out::new();
         out.open(self.sim.now, trace.last);
         let line = client.kubectl.process.forward(call.number, request, &mut out);
-        client.kubectl.output.printed.extend(line.map(|line| (Stream::Out, line)));
+        client.kubectl.output.printed.extend(line.map(|line| (Stream::Out, line.into())));
         self.apply_client_effects(address, client, &mut out);
         true
     }

@@ -61,7 +61,7 @@ impl DryRun {
                 let manifest = match manifest {
                     Ok(manifest) => manifest,
                     Err(error) => {
-                        let status = Status::bad_request(error.message());
+                        let status = Status::bad_request(error.message().into_string());
                         refusal.get_or_insert(match error.is_of_unknown_kind() {
                             true => status.because(orrery_api::TypedCause::UnknownKind),
                             false => status,

@@ -72,6 +72,8 @@ fn a_program_declines_something_and_a_text_does_not() {
         "kubectl exec box -- sed 'w a'",
         "kubectl logs unknown",
         "timeout 2 kubectl logs -f unknown",
+        "jq -n 'try pow(2; 0.3) catch 0'",
+        "kubectl exec box -- nslookup -type=AXFR box",
         "ssh node-1 curl -so /dev/null 203.0.113.5",
     ] {
         assert!(!results(&mut page, line).declined().is_empty(), "{line}");
@@ -82,11 +84,11 @@ fn a_program_declines_something_and_a_text_does_not() {
         "etcdctl lokc a",
         "etcdctl lock --help",
         "kubectl exec box -- echo it is not simulated",
+        r"printf '\xef\xb7\x90\xef\xb7\x91'",
         "kubectl logs box",
     ] {
         assert!(results(&mut page, line).declined().is_empty(), "{line}");
     }
-    assert!(!page.output.concat().contains(orrery_sim::decline::MARK));
     assert_eq!(output(&mut page, "echo | sed 'w a' 2>&1 | tr -d ' -~'"), "\n");
 }
 

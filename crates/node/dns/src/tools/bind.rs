@@ -1,6 +1,6 @@
 //! BIND's `nslookup` and `host`, as shipped in network debugging images.
 
-use super::options::{Options, not_simulated};
+use super::options::Options;
 use super::{Call, Printed, QueryFn, TIMED_OUT, strip_dot};
 use crate::Resolver;
 use crate::message::{Code, Data, DnsResponse, Kind, Question, Record, reverse_name};
@@ -30,13 +30,15 @@ pub(super) fn search(
 }
 
 /// Returns the name and type to query; an address stands for its reverse name.
-fn subject(options: &Options) -> Option<(String, Kind)> {
+pub(super) fn subject(options: &Options) -> Option<(String, Kind)> {
     let (name, kind) = options.first()?;
     Some(match name.parse() {
         Ok(ip) => (reverse_name(ip) + ".", Kind::Ptr),
         Err(_) => (name.to_owned(), kind.unwrap_or(Kind::A)),
     })
 }
+
+pub(super) const INTERACTIVE_MODE: &str = "nslookup: the interactive mode is not simulated\n";
 
 /// Runs `nslookup`.
 pub fn nslookup(call: Call, query: QueryFn) -> Printed {
@@ -45,7 +47,7 @@ pub fn nslookup(call: Call, query: QueryFn) -> Printed {
         Err(printed) => return printed,
     };
     let Some((name, kind)) = subject(&options) else {
-        return not_simulated("nslookup", "the interactive mode");
+        return (INTERACTIVE_MODE.to_owned(), 1);
     };
     let (found, response_count) = search(&options.resolver(call.resolver), &name, kind, query);
     let Some((found, response)) = found else { return (format!("{TIMED_OUT}\n"), 1) };

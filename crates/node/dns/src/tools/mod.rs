@@ -10,6 +10,7 @@ mod getent;
 mod options;
 
 use super::resolver::{QueryFn, Resolver};
+use orrery_sim::Printout;
 
 pub use bind::{host, nslookup as nslookup_of_bind};
 pub use busybox::{nslookup as nslookup_of_busybox, old_nslookup as nslookup_of_old_busybox};
@@ -43,6 +44,16 @@ impl Call<'_> {
             || self.resolver.servers.first().map_or("127.0.0.1".into(), |ip| ip.to_string());
         explicit.map_or_else(first, str::to_owned)
     }
+}
+
+/// Returns the message with which a tool declines its arguments, if it does.
+pub fn declined(program: &str, args: &[&str], is_busybox: bool) -> Option<Printout> {
+    let options = match Options::read(program, args) {
+        Ok(options) => options,
+        Err((text, _)) => return text.is_declined().then_some(text),
+    };
+    let is_interactive = program == "nslookup" && !is_busybox && bind::subject(&options).is_none();
+    is_interactive.then(|| Printout::declined(bind::INTERACTIVE_MODE))
 }
 
 /// Strips the trailing dot from a name.

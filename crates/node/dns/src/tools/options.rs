@@ -3,8 +3,8 @@
 use super::Printed;
 use crate::Resolver;
 use crate::message::{Kind, reverse_name};
-use orrery_sim::format_declined;
 use orrery_sim::support::{Arity, Entry, Support, Table};
+use orrery_sim::{Printout, declined};
 
 const SUPPORT: &str = include_str!("tools.support");
 /// The options of `dig` that `+all` and `+noall` set, which select the parts of the output.
@@ -12,6 +12,9 @@ const PARTS: [&str; 7] =
     ["cmd", "comments", "question", "answer", "authority", "additional", "stats"];
 /// The record types that no zone has here.
 const OTHER_KINDS: &str = "AXFR CAA DNAME DNSKEY DS HINFO HTTPS IXFR NAPTR RRSIG SPF SVCB TLSA";
+
+/// The output and exit code of a tool that exits at once.
+type Exit = (Printout, i32);
 
 /// A parsed command line.
 #[derive(Default)]
@@ -34,6 +37,10 @@ pub struct Options<'a> {
 impl<'a> Options<'a> {
     /// Parses the arguments. `Err` holds the output of a tool that exits at once.
     pub fn parse(program: &str, args: &[&'a str]) -> Result<Self, Printed> {
+        Self::read(program, args).map_err(|(text, code)| (text.into_string(), code))
+    }
+
+    pub(super) fn read(program: &str, args: &[&'a str]) -> Result<Self, Exit> {
         let mut options = Self { port: 53, tries: 3, disabled: vec!["short"], ..Self::default() };
         options.disabled.extend((program == "dig").then_some("search"));
         let mut args = args.iter().copied();
@@ -78,7 +85,7 @@ impl<'a> Options<'a> {
         program: &str,
         letters: &'a str,
         args: &mut dyn Iterator<Item = &'a str>,
-    ) -> Result<(), Printed> {
+    ) -> Result<(), Exit> {
         for (at, letter) in letters.char_indices() {
             let (name, rest) = letters[at..].split_at(letter.len_utf8());
             let entry = Table::of(SUPPORT, program).get(name);
@@ -93,14 +100,14 @@ impl<'a> Options<'a> {
     }
 
     /// Turns an option on.
-    fn set(&mut self, program: &str, name: &str, value: &'a str) -> Result<(), Printed> {
-        let invalid = || (format!("{program}: invalid {name} '{value}'\n"), 1);
+    fn set(&mut self, program: &str, name: &str, value: &'a str) -> Result<(), Exit> {
+        let invalid = || (format!("{program}: invalid {name} '{value}'\n").into(), 1);
         let number = || value.parse::<u16>().map_err(|_| invalid());
         match name {
             "t" | "type" => {
                 let kind = Kind::parse(value).ok_or_else(|| match is_kind(value) {
                     true => not_simulated(program, &format!("type {value}")),
-                    false => (format!("{program}: invalid type: {value}\n"), 1),
+                    false => (format!("{program}: invalid type: {value}\n").into(), 1),
                 })?;
                 *self.queries.last_mut().map_or(&mut self.kind, |(_, own)| own) = Some(kind);
             }
@@ -112,7 +119,7 @@ impl<'a> Options<'a> {
             "c" if !value.eq_ignore_ascii_case("IN") => {
                 return Err(not_simulated(program, &format!("class {value}")));
             }
-            "v" => return Err((format!("DiG {}\n", super::dig::VERSION), 0)),
+            "v" => return Err((format!("DiG {}\n", super::dig::VERSION).into(), 0)),
             "p" | "port" => self.port = number()?,
             "T" | "tcp" | "vc" | "novc" => self.is_tcp = name != "novc",
             "N" | "ndots" => self.ndots = Some(number()?.into()),
@@ -149,19 +156,19 @@ fn is_kind(word: &str) -> bool {
     Kind::parse(word).is_some() || OTHER_KINDS.split(' ').any(|it| it.eq_ignore_ascii_case(word))
 }
 
-pub(super) fn not_simulated(program: &str, what: &str) -> Printed {
-    (format_declined!("{program}: {what} is not simulated\n"), 1)
+fn not_simulated(program: &str, what: &str) -> Exit {
+    (declined!("{program}: {what} is not simulated\n"), 1)
 }
 
 /// Returns the entry of an option that may be used.
-fn checked(program: &str, entry: Option<Entry>, typed: &str) -> Result<Entry, Printed> {
+fn checked(program: &str, entry: Option<Entry>, typed: &str) -> Result<Entry, Exit> {
     match entry {
         Some(entry) if entry.support != Support::NotSimulated => Ok(entry),
         Some(_) => Err(not_simulated(program, &format!("option {typed}"))),
         None => Err(match program {
-            "nslookup" => (format!("*** Invalid option: {}\n", &typed[1..]), 1),
-            "host" => (format!("host: illegal option -- {}\n", &typed[1..]), 1),
-            _ => (format!("Invalid option: {typed}\n"), 1),
+            "nslookup" => (format!("*** Invalid option: {}\n", &typed[1..]).into(), 1),
+            "host" => (format!("host: illegal option -- {}\n", &typed[1..]).into(), 1),
+            _ => (format!("Invalid option: {typed}\n").into(), 1),
         }),
     }
 }

@@ -7,8 +7,8 @@ use super::mounttest;
 use crate::launch::{done, failed};
 use crate::view::View;
 use orrery_api::Str;
-use orrery_sim::format_declined;
 use orrery_sim::support::Table;
+use orrery_sim::{Printout, declined, wrap};
 use orrery_userland::ProgramState;
 use orrery_userland::files::Files;
 use orrery_userland::getopt::{Args, Flags, Style};
@@ -58,8 +58,8 @@ pub(crate) fn run_script(script: &str, args: &[&str]) -> ProgramState {
 }
 
 /// Returns the value of an integer flag, or pflag's error.
-pub(crate) fn integer(args: &Args<'_>, name: &str, default: i64) -> Result<i64, String> {
-    let invalid = |text| format!("invalid argument \"{text}\" for \"--{name}\" flag");
+pub(crate) fn integer(args: &Args<'_>, name: &str, default: i64) -> Result<i64, Printout> {
+    let invalid = |text| format!("invalid argument \"{text}\" for \"--{name}\" flag").into();
     args.value(name).map_or(Ok(default), |text| text.parse().map_err(|_| invalid(text)))
 }
 
@@ -70,24 +70,26 @@ pub(crate) fn start(view: &mut View<'_>, argv: &[Str]) -> Option<ProgramState> {
     let words: Vec<&str> = argv[2..].iter().map(Str::as_str).collect();
     let args = Flags::new(&program, &tables, Style::Pflag).parse(&words);
     let state = args.map_err(|error| error.message).and_then(|args| run(view, argv, &args));
-    Some(state.unwrap_or_else(|message| failed(1, format!("Error: {message}\n"))))
+    Some(state.unwrap_or_else(|message| failed(1, wrap!(message, "Error: {message}\n"))))
 }
 
-fn run(view: &mut View<'_>, argv: &[Str], args: &Args<'_>) -> Result<ProgramState, String> {
+fn run(view: &mut View<'_>, argv: &[Str], args: &Args<'_>) -> Result<ProgramState, Printout> {
     let read = |path: &str| {
         let text = view.entry(path).and_then(|entry| entry.kind.read());
-        text.map_err(|error| format!("open {path}: {}", error.message().to_lowercase()))
+        text.map_err(|error| wrap!(error, "open {path}: {}", error.to_lowercase()))
     };
-    let resolver_line = |keyword: &str| {
+    let resolver_line = |keyword: &str| -> Result<_, Printout> {
         let text = read("/etc/resolv.conf")?;
         let values = text.lines().find_map(|line| line.strip_prefix(keyword));
-        Ok::<_, String>(values.ok_or("Could not find DNS search list!")?.replace(' ', ","))
+        Ok(values.ok_or("Could not find DNS search list!")?.replace(' ', ","))
     };
     let line = match argv[1].as_str() {
         "entrypoint-tester" => format!("[{}]", argv.join(" ")),
         "connect" => return connect(args),
         _ if !args.operands.is_empty() => {
-            return Err(format!("accepts at most 0 arg(s), received {}", args.operands.len()));
+            return Err(
+                format!("accepts at most 0 arg(s), received {}", args.operands.len()).into()
+            );
         }
         "mounttest" => return mounttest::run(view, args),
         "logs-generator" => return generate_logs(args),
@@ -104,9 +106,9 @@ fn run(view: &mut View<'_>, argv: &[Str], args: &Args<'_>) -> Result<ProgramStat
     Ok(done(0, line + "\n"))
 }
 
-fn connect(args: &Args<'_>) -> Result<ProgramState, String> {
+fn connect(args: &Args<'_>) -> Result<ProgramState, Printout> {
     let [address] = args.operands[..] else {
-        return Err(format!("accepts 1 arg(s), received {}", args.operands.len()));
+        return Err(format!("accepts 1 arg(s), received {}", args.operands.len()).into());
     };
     let Some((host, port)) = address.rsplit_once(':') else {
         return Ok(failed(1, format!("UNKNOWN: address {address}: missing port in address\n")));
@@ -116,13 +118,13 @@ fn connect(args: &Args<'_>) -> Result<ProgramState, String> {
     let mode = match args.value("protocol").unwrap_or("tcp") {
         "" | "tcp" => "-z",
         "udp" => "-u",
-        other => return Err(format_declined!("the protocol {other} is not simulated")),
+        other => return Err(declined!("the protocol {other} is not simulated")),
     };
     let all = [host, port, args.value("udp-data").unwrap_or("hostname"), mode, &wait];
     Ok(run_script(CONNECT, &all[..all.len() - usize::from(timeout.is_zero())]))
 }
 
-fn generate_logs(args: &Args<'_>) -> Result<ProgramState, String> {
+fn generate_logs(args: &Args<'_>) -> Result<ProgramState, Printout> {
     let lines = integer(args, "t", 0)?;
     if lines <= 0 {
         return Ok(failed(255, format!("Invalid total number of lines: {lines}\n")));

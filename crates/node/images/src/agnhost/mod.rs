@@ -17,8 +17,8 @@ use super::listeners::{Handler, Listener, Protocol};
 use super::startup::slash_timestamp;
 use super::view::View;
 use orrery_api::{Fields, HttpRequest, HttpResponse, Str, Value};
-use orrery_sim::Duration;
 use orrery_sim::support::Table;
+use orrery_sim::{Duration, Printout, wrap};
 use orrery_userland::getopt::{Args, Flags, Style};
 use orrery_userland::net::{DATAGRAM, STREAM};
 use orrery_userland::{ProgramState, Stream, World};
@@ -70,11 +70,11 @@ pub(crate) fn start(view: &mut View<'_>, args: &[Str]) -> ProgramState {
     };
     view.container_mut().server_args = args.to_vec();
     let state = parse(args).and_then(|flags| start_server(view, *server, &flags));
-    state.unwrap_or_else(|message| failed(1, format!("Error: {message}\n")))
+    state.unwrap_or_else(|message| failed(1, wrap!(message, "Error: {message}\n")))
 }
 
 /// Parses the flags that follow a subcommand.
-fn parse(args: &[Str]) -> Result<Args<'_>, String> {
+fn parse(args: &[Str]) -> Result<Args<'_>, Printout> {
     let mut args = args.iter().map(Str::as_str);
     let program = format!("agnhost {}", args.next().unwrap_or_default());
     let tables = [Table::of(SUPPORT, &program), Table::of(SUPPORT, "agnhost liveness")];
@@ -86,7 +86,7 @@ fn start_server(
     view: &mut View<'_>,
     (command, flag, default): (&'static str, &str, &str),
     flags: &Args<'_>,
-) -> Result<ProgramState, String> {
+) -> Result<ProgramState, Printout> {
     let port = flags.value(flag).unwrap_or(default);
     let is_on = |name: &str| flags.value(name).is_some_and(|value| value != "false");
     let env = view.container().config.env.clone();
@@ -114,7 +114,9 @@ fn start_server(
     for (text, protocol) in ports {
         let port = text.parse().map_err(|_| format!("invalid port \"{text}\""))?;
         if let (Err(error), false) = (view.check_bind(port), protocol == Protocol::Udp) {
-            return Err(format!("listen tcp :{port}: bind: {}", error.errno().1.to_lowercase()));
+            return Err(
+                format!("listen tcp :{port}: bind: {}", error.errno().1.to_lowercase()).into()
+            );
         }
         let listener = Listener::new(port, view.now, Handler::Agnhost(command));
         view.container_mut().listeners.push(Listener { protocol, ..listener });

@@ -6,6 +6,7 @@ use super::local::{integer, run_script};
 use crate::launch::done;
 use crate::view::View;
 use orrery_api::parse_bool;
+use orrery_sim::{Printout, wrap};
 use orrery_userland::files::{Entry, FileKind, Files, FsError, absolute_path};
 use orrery_userland::getopt::Args;
 use orrery_userland::{ProgramState, World};
@@ -31,14 +32,14 @@ done
 exit $((code | $2))"#;
 
 /// Runs the steps that the flags ask for. Fails with pflag's message.
-pub(super) fn run(view: &mut View<'_>, args: &Args<'_>) -> Result<ProgramState, String> {
+pub(super) fn run(view: &mut View<'_>, args: &Args<'_>) -> Result<ProgramState, Printout> {
     let rounds = integer(args, "retry_time", 180)?.saturating_add(1) / 2;
     let given = |flag| args.value(flag).filter(|path| !path.is_empty());
-    let mut out = String::new();
+    let mut out = Printout::default();
     let mut code = 0;
     for flag in STEPS.split(' ') {
         let Some(name) = given(flag) else { continue };
-        let line = step(view, flag, name).unwrap_or_else(|error| {
+        let line = step(view, flag, name).map(Printout::from).unwrap_or_else(|error| {
             code = 1;
             let context = match flag {
                 "fs_type" => format!("from statfs(\"{name}\"):"),
@@ -47,9 +48,9 @@ pub(super) fn run(view: &mut View<'_>, args: &Args<'_>) -> Result<ProgramState, 
                 "file_content" => format!("reading file content for \"{name}\": open {name}:"),
                 _ => format!("writing new file \"{name}\": open {name}:"),
             };
-            format!("error {context} {}", error.message().to_lowercase())
+            wrap!(error, "error {context} {}", error.to_lowercase())
         });
-        out.extend([&line, "\n"]);
+        out += line + "\n";
     }
     let Some(path) = given("file_content_in_loop") else { return Ok(done(code, out)) };
     let stops = args
@@ -57,7 +58,10 @@ pub(super) fn run(view: &mut View<'_>, args: &Args<'_>) -> Result<ProgramState, 
         .filter(|it| !it.is_empty())
         .map_or(Ok(true), parse_bool)?;
     let expected = if stops { NEW_CONTENT } else { "" };
-    Ok(run_script(READ_IN_LOOP, &[&out, &code.to_string(), path, &rounds.to_string(), expected]))
+    Ok(run_script(
+        READ_IN_LOOP,
+        &[out.as_str(), &code.to_string(), path, &rounds.to_string(), expected],
+    ))
 }
 
 fn step(view: &mut View<'_>, flag: &str, name: &str) -> Result<String, FsError> {

@@ -12,9 +12,10 @@ use crate::images::base_name;
 use crate::launch::failed;
 use crate::view::View;
 use orrery_api::{Str, Timestamp};
-use orrery_sim::{Fingerprint, declined};
+use orrery_sim::{Fingerprint, Printout, wrap};
 use orrery_userland::files::{Entry, FileKind, Files};
 use orrery_userland::shell::Shell;
+use orrery_userland::shell::eprint_command;
 use orrery_userland::{ProgramState, Stream, World};
 
 const INIT_DIR: &str = "/docker-entrypoint-initdb.d";
@@ -73,7 +74,7 @@ fn quoted(word: &str) -> String {
 }
 
 impl Entrypoint<'_, '_> {
-    fn run(&mut self, argv: &[Str]) -> Result<Option<ProgramState>, String> {
+    fn run(&mut self, argv: &[Str]) -> Result<Option<ProgramState>, Printout> {
         self.check_file_variables()?;
         if Accounts::load(self.view, &self.root(), self.dialect).is_some() {
             if self.dialect == Dialect::Postgres {
@@ -141,7 +142,7 @@ impl Entrypoint<'_, '_> {
         );
     }
 
-    fn check_file_variables(&self) -> Result<(), String> {
+    fn check_file_variables(&self) -> Result<(), Printout> {
         for (name, path) in &self.view.container().config.env {
             let is_own = self.prefixes.iter().any(|prefix| name.starts_with(prefix));
             let Some(plain) = name.strip_suffix("_FILE").filter(|_| is_own && !path.is_empty())
@@ -154,10 +155,10 @@ impl Entrypoint<'_, '_> {
             if self.view.env_var(plain).is_some_and(|value| !value.is_empty()) {
                 let both = if self.dialect == Dialect::MySql { "Both" } else { "error: both" };
                 let text = format!("{both} {plain} and {name} are set (but are exclusive)");
-                return Err(self.line("ERROR", &text));
+                return Err(self.line("ERROR", &text).into());
             }
             if let Err(error) = self.view.entry(path) {
-                return Err(format!("{SCRIPT}: {path}: {}\n", error.message()));
+                return Err(wrap!(error, "{SCRIPT}: {path}: {error}\n"));
             }
         }
         Ok(())
@@ -334,7 +335,10 @@ impl Entrypoint<'_, '_> {
                 "sh" => ("sourcing", format!(". {file}")),
                 "sql" => ("running", format!("docker_process_sql {read} {file}")),
                 _ if name.contains(".sql.") => {
-                    (declined!("decompression is not simulated; ignoring"), String::new())
+                    let text = format!("{SCRIPT}: decompression is not simulated; ignoring {path}");
+                    let notice = Printout::declined(self.line("Note", &text));
+                    script += &format!("{{ {}}} 2>&1\n", eprint_command(&notice));
+                    continue;
                 }
                 _ => ("ignoring", String::new()),
             };

@@ -17,6 +17,7 @@ use std::net::Ipv4Addr;
 use self::wire::{INTERACTIVE, Query, Reply, TTY_OUTPUT};
 use super::view::View;
 use orrery_api::{HttpRequest, HttpResponse};
+use orrery_sim::{Printout, wrap};
 use orrery_userland::files::{FileKind, Files};
 use orrery_userland::net::{Fetch, NetRequest, NetResult};
 use orrery_userland::shell::Shell;
@@ -116,7 +117,7 @@ impl DatabaseClient {
         if let Some(path) = &self.script {
             let Ok(FileKind::Text(text)) = view.entry(path).map(|entry| entry.kind) else {
                 let text = format!("psql: error: {path}: No such file or directory\n");
-                return done(Stream::Err, text, 1);
+                return done(Stream::Err, text.into(), 1);
             };
             self.query.text = text.to_string();
         } else if !self.has_command {
@@ -139,7 +140,7 @@ impl DatabaseClient {
         id: u32,
         line: Option<&str>,
     ) -> ProgramState {
-        let Some(line) = line.map(str::trim) else { return done(Stream::Out, "\n".to_owned(), 0) };
+        let Some(line) = line.map(str::trim) else { return done(Stream::Out, "\n".into(), 0) };
         if self.wants_password {
             (self.query.password, self.wants_password, self.can_prompt) =
                 (line.into(), false, false);
@@ -147,7 +148,7 @@ impl DatabaseClient {
         }
         let first = line.trim_end_matches(';').to_lowercase();
         if matches!(first.as_str(), "exit" | "quit" | "\\q") {
-            return done(Stream::Out, String::new(), 0);
+            return done(Stream::Out, String::new().into(), 0);
         }
         self.query.text.extend([line, "\n"]);
         let text = self.query.text.trim();
@@ -169,7 +170,9 @@ impl DatabaseClient {
     ) -> ProgramState {
         let outcome = match result {
             NetResult::Response(ip, response) => match Reply::decode(response) {
-                Some(Reply { database: None, error, .. }) => Err(ConnectError::Denied(*ip, error)),
+                Some(Reply { database: None, error, .. }) => {
+                    Err(ConnectError::Denied(*ip, error.into_string()))
+                }
                 reply => reply.ok_or(ConnectError::Refused(*ip)),
             },
             NetResult::Refused(ip) | NetResult::Closed(ip) => Err(ConnectError::Refused(*ip)),
@@ -259,13 +262,13 @@ impl DatabaseClient {
             }
             Err(failure) => {
                 let (stream, text, code) = (self.product.render_error)(&self, &failure);
-                return done(stream, text + "\n", code);
+                return done(stream, (text + "\n").into(), code);
             }
         };
         let is_stopped = self.stops_on_error && !self.has_command;
         let code = i32::from(!error.is_empty()) * if is_stopped { 3 } else { 1 };
         if let Some(path) = &self.script {
-            error = format!("psql:{path}:{line}: {error}");
+            error = wrap!(error, "psql:{path}:{line}: {error}").into();
         }
         let mut output = vec![(Stream::Out, out)];
         output.extend((code != 0).then(|| (Stream::Err, error + "\n")));
@@ -280,9 +283,9 @@ impl DatabaseClient {
         self,
         view: &mut View<'_>,
         id: u32,
-        mut output: Vec<(Stream, String)>,
+        mut output: Vec<(Stream, Printout)>,
     ) -> ProgramState {
-        output.push((Stream::Out, (self.product.prompt)(&self)));
+        output.push((Stream::Out, (self.product.prompt)(&self).into()));
         view.calls.clients.insert(id, self);
         ProgramState::Prompt(output)
     }
@@ -303,7 +306,7 @@ pub(crate) fn serve(
     Some((database(&query.program)?.serve)(view, &query, from).response())
 }
 
-fn done(stream: Stream, text: String, code: i32) -> ProgramState {
+fn done(stream: Stream, text: Printout, code: i32) -> ProgramState {
     ProgramState::Exited { output: vec![(stream, text)], code }
 }
 

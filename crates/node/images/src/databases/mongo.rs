@@ -6,7 +6,7 @@
 use super::wire::{Query, Reply};
 use super::{ConnectError, Database, DatabaseClient, View, create_dir_all};
 use orrery_api::Str;
-use orrery_sim::Fingerprint;
+use orrery_sim::{Fingerprint, Printout, wrap};
 use orrery_userland::files::{FileKind, Files};
 use orrery_userland::getopt::{Args, Style, Syntax};
 use orrery_userland::shell::Shell;
@@ -56,7 +56,7 @@ fn serve(view: &mut View<'_>, query: &Query, _: Option<&str>) -> Reply {
     let mut name = query.database.as_str();
     let text = &query.text;
     create_dir_all(view, ROOT);
-    let mut out = String::new();
+    let mut out = Printout::default();
     for statement in text.split([';', '\n']).map(str::trim).filter(|it| !it.is_empty()) {
         let inner = statement
             .split_once('(')
@@ -70,7 +70,7 @@ fn serve(view: &mut View<'_>, query: &Query, _: Option<&str>) -> Reply {
             _ => Str::default(),
         };
         let is_ping = statement.contains("ping") || statement.starts_with("rs.");
-        out += &match (first, verb) {
+        let text = match (first, verb) {
             _ if statement.starts_with("use ") => {
                 name = statement["use ".len()..].trim();
                 format!("switched to db {name}\n")
@@ -86,7 +86,10 @@ fn serve(view: &mut View<'_>, query: &Query, _: Option<&str>) -> Reply {
                 let text = format!("{stored}{{ _id: {id}, {fields} }}\n");
                 match view.write(&path, FileKind::Text(text.into())) {
                     Ok(()) => format!("{{\n  acknowledged: true,\n  insertedId: {id}\n}}\n"),
-                    Err(error) => format!("MongoServerError: {error}\n"),
+                    Err(error) => {
+                        out += wrap!(error, "MongoServerError: {error}\n");
+                        continue;
+                    }
                 }
             }
             (_, "find") if stored.is_empty() => "\n".to_owned(),
@@ -100,6 +103,7 @@ fn serve(view: &mut View<'_>, query: &Query, _: Option<&str>) -> Reply {
             }
             _ => String::new(),
         };
+        out += text;
     }
     Reply { database: Some(name.to_owned()), out, ..Reply::default() }
 }

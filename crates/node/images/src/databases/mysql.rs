@@ -4,7 +4,7 @@ use super::sql::{Dialect, Session, StatementResult};
 use super::wire::{INTERACTIVE, NO_HEADERS, Query, Reply, TTY_OUTPUT};
 use super::{ConnectError, Database, DatabaseClient, View, entrypoint, widths};
 use orrery_api::Str;
-use orrery_sim::format_declined;
+use orrery_sim::{Printout, declined};
 use orrery_userland::Stream;
 use orrery_userland::files::Files;
 use orrery_userland::getopt::{Args, Style, Syntax};
@@ -77,7 +77,7 @@ fn serve(view: &mut View<'_>, query: &Query, from: Option<&str>) -> Reply {
     let Query { user, password, database, format, text, .. } = query;
     if is_admin(query) {
         let out = "mysqld is alive\n".to_owned();
-        return Reply { database: Some(String::new()), out, ..Reply::default() };
+        return Reply { database: Some(String::new()), out: out.into(), ..Reply::default() };
     }
     let (root, accounts) = entrypoint::open(view, Dialect::MySql);
     if accounts.password(user).is_none_or(|known| !known.is_empty() && known != password) {
@@ -91,23 +91,23 @@ fn serve(view: &mut View<'_>, query: &Query, from: Option<&str>) -> Reply {
     let mut session =
         Session { files: view, root: &root, database: database.clone(), dialect: Dialect::MySql };
     let (results, reason) = session.run(text);
-    out.extend(results.iter().map(|result| render_result(result, format)));
+    out += results.iter().map(|result| render_result(result, format)).collect::<Printout>();
     let (line, error) = reason.unwrap_or_default();
     let is_interactive = format.contains(INTERACTIVE);
     let position = if is_interactive { ":".to_owned() } else { format!(" at line {line}:") };
     if is_interactive && text.is_empty() {
         out += "Welcome to the MySQL monitor.  Commands end with ; or \\g.\n\n";
     }
-    let error = error.replacen(" at line 1:", &position, 1);
+    let error = error.map(|it| it.replacen(" at line 1:", &position, 1));
     Reply { database: Some(session.database), error, line, out }
 }
 
 /// Returns a warning if the server's configuration makes it a replica.
-fn replica_notice(view: &View<'_>) -> Option<String> {
+fn replica_notice(view: &View<'_>) -> Option<Printout> {
     let files = view.list("/etc/mysql/conf.d").ok()?;
     let is_of_replica = |text: &Str| text.replace('_', "-").contains("read-only");
     files.iter().filter_map(|(_, entry)| entry.kind.text()).any(is_of_replica).then(|| {
-        format_declined!(
+        declined!(
             "Warning: replication and read-only mode are not simulated; this server has only its \
              own data\n"
         )
@@ -115,10 +115,10 @@ fn replica_notice(view: &View<'_>) -> Option<String> {
 }
 
 /// Formats a statement's result as the client prints it.
-fn render_result(result: &StatementResult, format: &str) -> String {
+fn render_result(result: &StatementResult, format: &str) -> Printout {
     let count = |rows: usize| format!("{rows} row{}", if rows == 1 { "" } else { "s" });
-    match (result, format.contains(INTERACTIVE)) {
-        (StatementResult::Skipped(notice), _) => notice.clone(),
+    let text = match (result, format.contains(INTERACTIVE)) {
+        (StatementResult::Skipped(notice), _) => return notice.clone(),
         (StatementResult::Done(_), false) => String::new(),
         (StatementResult::Done(tag), true) if tag == "USE" => "Database changed\n".to_owned(),
         (StatementResult::Done(tag), true) => {
@@ -139,7 +139,8 @@ fn render_result(result: &StatementResult, format: &str) -> String {
             let titles = (!format.contains(NO_HEADERS) && !rows.is_empty()).then_some(columns);
             titles.into_iter().chain(rows).map(|row| row.join("\t") + "\n").collect()
         }
-    }
+    };
+    text.into()
 }
 
 /// Formats a table as `mysql` draws it on a TTY.

@@ -6,6 +6,7 @@
 use super::sql::{Accounts, Dialect, Session, StatementResult};
 use super::wire::{INTERACTIVE, NO_HEADERS, Query, Reply};
 use super::{ConnectError, Database, DatabaseClient, View, entrypoint, widths};
+use orrery_sim::Printout;
 use orrery_userland::Stream;
 use orrery_userland::files::{Files, absolute_path};
 use orrery_userland::getopt::{Args, Style, Syntax};
@@ -114,7 +115,7 @@ fn serve(view: &mut View<'_>, query: &Query, from: Option<&str>) -> Reply {
     let Query { program, user, database, format, text, .. } = query;
     if program == PG_ISREADY {
         let out = format!("{text} - accepting connections\n");
-        return Reply { database: Some(String::new()), out, ..Reply::default() };
+        return Reply { database: Some(String::new()), out: out.into(), ..Reply::default() };
     }
     let (root, accounts) = entrypoint::open(view, Dialect::Postgres);
     let method = view.env_var("POSTGRES_HOST_AUTH_METHOD");
@@ -126,7 +127,7 @@ fn serve(view: &mut View<'_>, query: &Query, from: Option<&str>) -> Reply {
     if view.entry(&format!("{root}/{current}")).is_err() && current != "postgres" {
         return Reply::login_failed(format!("FATAL:  database \"{current}\" does not exist"));
     }
-    let mut out = String::new();
+    let mut out = Printout::default();
     if format.contains(INTERACTIVE) && text.is_empty() {
         out += "Type \"help\" for help.\n\n";
     }
@@ -134,16 +135,19 @@ fn serve(view: &mut View<'_>, query: &Query, from: Option<&str>) -> Reply {
         Session { files: view, root: &root, database: current, dialect: Dialect::Postgres };
     let (results, reason) = session.run(text);
     let current = session.database;
-    out.extend(results.iter().map(|result| match result {
-        StatementResult::Done(tag) if tag == "USE" => {
-            format!("You are now connected to database \"{current}\" as user \"{user}\".\n")
-        }
-        StatementResult::Skipped(notice) => notice.clone(),
-        StatementResult::Done(tag) => format!("{tag}\n"),
-        StatementResult::Rows(columns, rows) => {
-            aligned_table(columns, rows, format.contains(NO_HEADERS))
-        }
-    }));
+    for result in results {
+        out += match result {
+            StatementResult::Done(tag) if tag == "USE" => {
+                format!("You are now connected to database \"{current}\" as user \"{user}\".\n")
+                    .into()
+            }
+            StatementResult::Skipped(notice) => notice,
+            StatementResult::Done(tag) => Printout::from(tag + "\n"),
+            StatementResult::Rows(columns, rows) => {
+                aligned_table(&columns, &rows, format.contains(NO_HEADERS)).into()
+            }
+        };
+    }
     let (line, error) = reason.unwrap_or_default();
     Reply { database: Some(current), error, line, out }
 }

@@ -9,6 +9,7 @@ use super::{ConnectError, Database, DatabaseClient, View};
 use crate::launch::flag_value;
 use orrery_api::{Str, Value};
 use orrery_manifest as manifest;
+use orrery_sim::Printout;
 use orrery_userland::Stream;
 use orrery_userland::files::{FileKind, Files, FsError, absolute_path};
 use orrery_userland::shell::Shell;
@@ -36,6 +37,8 @@ enum RedisReply {
     Text(Option<String>),
     List(Vec<String>),
     Error(String),
+    /// An error where the real server would go on.
+    Declined(String),
 }
 
 /// The keyspace: each key with its type and its elements.
@@ -109,7 +112,7 @@ fn serve(view: &mut View<'_>, query: &Query, _: Option<&str>) -> Reply {
     let password = setting(view, "requirepass");
     let mut is_authenticated =
         password.is_empty() || [&query.password, &query.database].contains(&&password);
-    let mut out = String::new();
+    let mut out = Printout::default();
     for argv in commands {
         let is_auth = argv[0].eq_ignore_ascii_case("auth");
         let is_correct = is_auth && argv.last() == Some(&password.as_str());
@@ -119,7 +122,12 @@ fn serve(view: &mut View<'_>, query: &Query, _: Option<&str>) -> Reply {
             (false, false) => RedisReply::Error("NOAUTH Authentication required.".to_owned()),
             (false, true) => execute(view, &argv),
         };
-        out += &render_reply(&reply, query.format.contains(TTY_OUTPUT));
+        let text = render_reply(&reply, query.format.contains(TTY_OUTPUT));
+        out += if let RedisReply::Declined(_) = reply {
+            Printout::declined(text)
+        } else {
+            text.into()
+        };
     }
     Reply {
         database: Some(if is_authenticated { password } else { String::new() }),
@@ -160,8 +168,10 @@ fn render_reply(reply: &RedisReply, has_terminal: bool) -> String {
             });
             lines.collect()
         }
-        RedisReply::Error(reason) if has_terminal => format!("(error) {reason}\n"),
-        RedisReply::Error(reason) => format!("{reason}\n\n"),
+        RedisReply::Error(reason) | RedisReply::Declined(reason) if has_terminal => {
+            format!("(error) {reason}\n")
+        }
+        RedisReply::Error(reason) | RedisReply::Declined(reason) => format!("{reason}\n\n"),
     }
 }
 
@@ -318,14 +328,15 @@ fn execute(view: &mut View<'_>, argv: &[&str]) -> RedisReply {
         }
     };
     // Redis would keep the data in memory, and refuse writes once a snapshot has failed.
-    let unsaved = |error| {
+    let unsaved = |error: FsError| {
+        let error = error.printout().into_string();
         format!(
             "MISCONF Redis cannot persist to disk: {error}; keeping data only in memory is not simulated"
         )
     };
     let has_changed = store != load(view);
     match has_changed.then(|| save(view, &store)) {
-        Some(Err(error)) => RedisReply::Error(unsaved(error)),
+        Some(Err(error)) => RedisReply::Declined(unsaved(error)),
         _ => reply,
     }
 }

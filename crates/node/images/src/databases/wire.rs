@@ -4,6 +4,7 @@
 //! Service rules and network policies. Departure: each query uses its own connection.
 
 use orrery_api::{HttpRequest, HttpResponse};
+use orrery_sim::Printout;
 
 /// The HTTP method that marks a query.
 const METHOD: &str = "QUERY";
@@ -38,10 +39,10 @@ pub(super) struct Reply {
     /// The client's current database; `None` if the login was rejected.
     pub database: Option<String>,
     /// The error message without a trailing newline; empty on success.
-    pub error: String,
+    pub error: Printout,
     /// The line on which the failed statement starts.
     pub line: usize,
-    pub out: String,
+    pub out: Printout,
 }
 
 impl Query {
@@ -65,17 +66,15 @@ impl Query {
 impl Reply {
     /// Returns a reply that rejects the login.
     pub(super) fn login_failed(error: String) -> Self {
-        Self { error, ..Self::default() }
+        Self { error: error.into(), ..Self::default() }
     }
 
     /// Encodes the reply. The status code is 0, since this is not HTTP.
     pub(super) fn response(&self) -> HttpResponse {
         let database = self.database.as_ref().map(|name| format!("/{name}")).unwrap_or_default();
-        HttpResponse::new(
-            0,
-            REPLY,
-            format!("{database}\0{}\0{}\0{}", self.line, self.error, self.out),
-        )
+        let error = encode(&self.error);
+        let out = encode(&self.out);
+        HttpResponse::new(0, REPLY, format!("{database}\0{}\0{error}\0{out}", self.line))
     }
 
     /// Decodes the reply in a response, if it holds one.
@@ -83,11 +82,20 @@ impl Reply {
         let mut parts = response.body.splitn(4, '\0').filter(|_| response.media_type == REPLY);
         let database = parts.next()?.strip_prefix('/').map(str::to_owned);
         let line = parts.next()?.parse().ok()?;
-        Some(Self {
-            database,
-            line,
-            error: parts.next()?.to_owned(),
-            out: parts.next()?.to_owned(),
-        })
+        Some(Self { database, line, error: decode(parts.next()?)?, out: decode(parts.next()?)? })
     }
+}
+
+/// Encodes a text after the number of its first bytes that decline nothing.
+fn encode(text: &Printout) -> String {
+    let plain = text.split_at_decline().map_or(text.as_str(), |(before, _)| before);
+    format!("{} {}", plain.len(), text.as_str())
+}
+
+fn decode(field: &str) -> Option<Printout> {
+    let (length, text) = field.split_once(' ')?;
+    Some(match text.split_at_checked(length.parse().ok()?)? {
+        (plain, "") => plain.into(),
+        (plain, rest) => Printout::from(plain) + Printout::declined(rest),
+    })
 }

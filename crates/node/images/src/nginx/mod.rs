@@ -26,7 +26,7 @@ use super::startup::slash_timestamp;
 use super::view::View;
 use crate::Cause;
 use orrery_api::Str;
-use orrery_sim::{Duration, format_declined};
+use orrery_sim::{Duration, Printout, declined, wrap};
 use orrery_userland::files::{FileKind, Files, FsError};
 use orrery_userland::{BYTES_MAX, ExitStatus, ProgramState, Stream, variable_reference};
 
@@ -103,7 +103,7 @@ pub(crate) fn start(view: &mut View<'_>, args: &[Str]) -> ProgramState {
             ),
             Err(reason) => {
                 view.state(cause);
-                failed(1, format!("nginx: [emerg] {reason}\nnginx: {file} test failed\n"))
+                failed(1, wrap!(reason, "nginx: [emerg] {reason}\nnginx: {file} test failed\n"))
             }
         };
     }
@@ -169,26 +169,27 @@ fn render_templates(view: &mut View<'_>) {
     }
 }
 
-fn check_listens(main: Directive) -> Result<Directive, String> {
+fn check_listens(main: Directive) -> Result<Directive, Printout> {
     const OPTIONS: &str = "bind default default_server deferred http2 proxy_protocol reuseport ssl";
     for listen in main.descendants().into_iter().filter(|it| it.name() == "listen") {
         let address = listen.arg(1);
         let position = &listen.position;
         let mut options = listen.args.iter().skip(2);
         if let Some(invalid) = options.find(|it| !syntax::lists(OPTIONS, it) && !it.contains('=')) {
-            return Err(format!("invalid parameter \"{invalid}\" {position}"));
+            return Err(format!("invalid parameter \"{invalid}\" {position}").into());
         }
         if listen_port(listen).is_none() {
             return Err(format!(
                 "host not found in \"{address}\" of the \"listen\" directive {position}"
-            ));
+            )
+            .into());
         }
     }
     Ok(main)
 }
 
 /// Creates the temporary directory, the logs and the PID file, which fails without the permissions.
-fn create_files(view: &mut View<'_>, main: Directive) -> Result<Directive, String> {
+fn create_files(view: &mut View<'_>, main: Directive) -> Result<Directive, Printout> {
     let setting = |name: &str| main.descendants().into_iter().find(|it| it.name() == name);
     let temp =
         setting("client_body_temp_path").map_or("/var/cache/nginx/client_temp", |it| it.arg(1));
@@ -200,7 +201,7 @@ fn create_files(view: &mut View<'_>, main: Directive) -> Result<Directive, Strin
             FsError::ReadOnly => 30,
             _ => 13,
         };
-        format!("{call} failed ({errno}: {})", error.message())
+        wrap!(error, "{call} failed ({errno}: {error})")
     };
     match view.create_dir(temp) {
         Ok(()) | Err(FsError::Exists) => {}
@@ -228,14 +229,15 @@ fn create_files(view: &mut View<'_>, main: Directive) -> Result<Directive, Strin
 }
 
 /// Formats a line of the error log.
-fn log_line(view: &View<'_>, level: &str, text: &str) -> String {
-    format!("{} [{level}] 1#1: {text}\n", slash_timestamp(view.now))
+fn log_line(view: &View<'_>, level: &str, text: impl Into<Printout>) -> Printout {
+    let text: Printout = text.into();
+    wrap!(text, "{} [{level}] 1#1: {text}\n", slash_timestamp(view.now))
 }
 
-fn log(view: &mut View<'_>, level: &str, text: &str) {
+fn log(view: &mut View<'_>, level: &str, text: impl Into<Printout>) {
     let line = log_line(view, level, text);
     let now = view.now;
-    view.container_mut().log(now, Stream::Err, &line);
+    view.container_mut().log_error(now, &line);
 }
 
 /// Schedules the exit of the container, whose main process nginx is.
@@ -281,11 +283,7 @@ fn listen(view: &mut View<'_>, site: Site) {
     for directive in all.iter().filter(|it| !request::is_simulated(it)) {
         let name = directive.name();
         let position = &directive.position;
-        log(
-            view,
-            "warn",
-            &format_declined!("directive \"{name}\" is not simulated as written {position}"),
-        );
+        log(view, "warn", declined!("directive \"{name}\" is not simulated as written {position}"));
     }
     let config = &view.container().config;
     if config.place.uid == 0 && !config.is_capable(SETGID_SETUID) {

@@ -323,7 +323,9 @@ pub(crate) fn complete_call(
 fn complete_lookup(view: &mut View<'_>, mut site: Site, result: &NetResult) {
     let Some((host, error)) = site.unresolved.pop() else { return };
     let ip = match result {
-        NetResult::Text(text, 0) => text.split_whitespace().find_map(|word| word.parse().ok()),
+        NetResult::Text(text, 0) => {
+            text.as_str().split_whitespace().find_map(|word| word.parse().ok())
+        }
         _ => None,
     };
     let Some(ip) = ip else {

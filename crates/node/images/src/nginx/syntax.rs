@@ -1,8 +1,8 @@
 //! The grammar of nginx.conf: parses a file and its includes into a tree of directives, or reports
 //! why nginx cannot start.
 
-use orrery_sim::format_declined;
 use orrery_sim::support::{Support, Table};
+use orrery_sim::{Printout, declined};
 use orrery_userland::files::{FileKind, Files};
 use orrery_userland::glob;
 
@@ -57,11 +57,11 @@ impl Directive {
 }
 
 /// Loads a configuration as the block of a directive without a name. Fails with nginx's message.
-pub(super) fn load(files: &dyn Files, path: &str) -> Result<Directive, String> {
+pub(super) fn load(files: &dyn Files, path: &str) -> Result<Directive, Printout> {
     let inner = expand(read(files, path)?, "", files, (0, &mut { DIRECTIVES_MAX }))?;
     let main = Directive { args: Vec::new(), position: String::new(), inner: Some(inner) };
     let has_events = main.all("events").next().is_some();
-    has_events.then_some(main).ok_or_else(|| "no \"events\" section in configuration".to_owned())
+    has_events.then_some(main).ok_or_else(|| "no \"events\" section in configuration".into())
 }
 
 /// Checks the directives of a block named `parent`, and replaces each `include` with its files.
@@ -70,19 +70,17 @@ fn expand(
     parent: &str,
     files: &dyn Files,
     (depth, left): (u32, &mut u32),
-) -> Result<Vec<Directive>, String> {
+) -> Result<Vec<Directive>, Printout> {
     let mut expanded = Vec::new();
     for mut directive in all {
         let name = directive.name().to_owned();
         let position = &directive.position;
         let Some(fewer) = left.checked_sub(1).filter(|_| depth < DEPTH_MAX) else {
-            return Err(format_declined!(
-                "simulation limit exceeded: too many directives {position}"
-            ));
+            return Err(declined!("simulation limit exceeded: too many directives {position}"));
         };
         *left = fewer;
         if support(&name).is_none() {
-            return Err(format!("unknown directive \"{name}\" {position}"));
+            return Err(format!("unknown directive \"{name}\" {position}").into());
         }
         let parents: &[&str] = match name.as_str() {
             "http" | "events" | "user" | "worker_processes" | "pid" | "daemon" => &[""],
@@ -94,7 +92,7 @@ fn expand(
             _ => &[parent],
         };
         if !parents.contains(&parent) {
-            return Err(format!("\"{name}\" directive is not allowed here {position}"));
+            return Err(format!("\"{name}\" directive is not allowed here {position}").into());
         }
         if name == "location" && directive.args.len() == 2 {
             // A modifier needs no space after it.
@@ -108,7 +106,7 @@ fn expand(
         if name == "include" {
             for path in &included(files, directive.arg(1)) {
                 if files.stat(path).is_err() {
-                    return Err(format!("{} {position}", cannot_open(path)));
+                    return Err(format!("{} {position}", cannot_open(path)).into());
                 }
                 // Media types and the parameters of other protocols are not read.
                 if path.ends_with("mime.types") || path.ends_with("_params") {
@@ -138,10 +136,10 @@ fn cannot_open(path: &str) -> String {
     format!("open() \"{path}\" failed (2: No such file or directory)")
 }
 
-fn read(files: &dyn Files, path: &str) -> Result<Vec<Directive>, String> {
+fn read(files: &dyn Files, path: &str) -> Result<Vec<Directive>, Printout> {
     let text = match files.entry(path).map(|entry| entry.kind) {
         Ok(FileKind::Text(text)) => text,
-        _ => return Err(cannot_open(path)),
+        _ => return Err(cannot_open(path).into()),
     };
     let tokens = tokens(&text);
     let mut at = 0;
@@ -190,7 +188,7 @@ fn directives(
     at: &mut usize,
     file: &str,
     depth: u32,
-) -> Result<Vec<Directive>, String> {
+) -> Result<Vec<Directive>, Printout> {
     let mut all = Vec::new();
     let mut args = Vec::new();
     while let Some((text, line, is_word)) = tokens.get(*at) {
@@ -198,7 +196,7 @@ fn directives(
         let position = format!("in {file}:{line}");
         match text.as_str() {
             _ if *is_word => args.push(text.clone()),
-            ";" if args.is_empty() => return Err(format!("unexpected \";\" {position}")),
+            ";" if args.is_empty() => return Err(format!("unexpected \";\" {position}").into()),
             ";" => {
                 let args = std::mem::take(&mut args);
                 all.push(Directive { args, position, inner: None });
@@ -209,16 +207,17 @@ fn directives(
                 all.push(Directive { args, position, inner: Some(inner) });
             }
             "}" if depth > 0 && args.is_empty() => return Ok(all),
-            text => return Err(format!("unexpected \"{text}\" {position}")),
+            text => return Err(format!("unexpected \"{text}\" {position}").into()),
         }
     }
     let line = tokens.last().map_or(1, |(_, line, _)| *line);
     match (depth, args.is_empty()) {
         (0, true) => Ok(all),
         (0, false) => {
-            Err(format!("unexpected end of file, expecting \";\" or \"}}\" in {file}:{line}"))
+            Err(format!("unexpected end of file, expecting \";\" or \"}}\" in {file}:{line}")
+                .into())
         }
-        _ => Err(format!("unexpected end of file, expecting \"}}\" in {file}:{line}")),
+        _ => Err(format!("unexpected end of file, expecting \"}}\" in {file}:{line}").into()),
     }
 }
 

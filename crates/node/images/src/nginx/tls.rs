@@ -8,7 +8,7 @@ use crate::view::View;
 use orrery_api::{HttpRequest, HttpResponse, Str};
 use orrery_pki::certificate::Certificate;
 use orrery_pki::key;
-use orrery_sim::Time;
+use orrery_sim::{Printout, Time, wrap};
 use orrery_userland::files::{Files, FsError, absolute_path};
 use orrery_userland::net::{CertificateError, Fetch, TLS_HEADER, TlsVersion};
 
@@ -29,11 +29,11 @@ fn has_option(listen: &Directive, option: &str) -> bool {
 }
 
 /// Checks the directives for TLS, and the files that they name.
-pub(super) fn check(view: &View<'_>, main: Directive) -> Result<Directive, String> {
+pub(super) fn check(view: &View<'_>, main: Directive) -> Result<Directive, Printout> {
     for directive in main.descendants().into_iter().filter(|it| it.name() == "ssl_protocols") {
         if let Some(name) = directive.args[1..].iter().find(|it| !PROTOCOLS.contains(&it.as_str()))
         {
-            return Err(format!("invalid value \"{name}\" {}", directive.position));
+            return Err(format!("invalid value \"{name}\" {}", directive.position).into());
         }
     }
     let servers: Vec<&Directive> = main.all("http").flat_map(|it| it.all("server")).collect();
@@ -52,7 +52,8 @@ pub(super) fn check(view: &View<'_>, main: Directive) -> Result<Directive, Strin
                 return Err(format!(
                     "no \"ssl_certificate\" is defined for the \"listen ... ssl\" directive {}",
                     listen.position
-                ));
+                )
+                .into());
             }
             continue;
         };
@@ -64,24 +65,27 @@ pub(super) fn check(view: &View<'_>, main: Directive) -> Result<Directive, Strin
 }
 
 /// Checks that a certificate and a key can be loaded and belong together.
-fn check_pair(view: &View<'_>, certificate: &str, key: &str) -> Result<(), String> {
+fn check_pair(view: &View<'_>, certificate: &str, key: &str) -> Result<(), Printout> {
     if certificate.contains('$') || key.contains('$') {
         return Ok(());
     }
     let load = |kind: &str, path: &str, (label, call): (&str, &str)| {
-        let failure = |reason: &str| {
-            format!("cannot load {kind} \"{}\": {reason}", absolute_path("/etc/nginx", path))
+        let failure = |reason: Printout| {
+            wrap!(reason, "cannot load {kind} \"{}\": {reason}", absolute_path("/etc/nginx", path))
         };
-        let text = read(view, path).map_err(|error| failure(error.message()))?;
+        let text = read(view, path).map_err(|error| failure(error.printout()))?;
         match text.contains(label) {
             true => Ok(text),
-            false => Err(failure(&format!("{call}() failed (SSL: no start line)"))),
+            false => Err(failure(format!("{call}() failed (SSL: no start line)").into())),
         }
     };
     let public = load("certificate", certificate, ("CERTIFICATE-----", "PEM_read_bio_X509_AUX"))?;
     let private = load("certificate key", key, ("PRIVATE KEY-----", "PEM_read_bio_PrivateKey"))?;
     match key::is_of_other(&private, &public) {
-        true => Err(format!("SSL_CTX_use_PrivateKey(\"{key}\") failed (SSL: key values mismatch)")),
+        true => {
+            Err(format!("SSL_CTX_use_PrivateKey(\"{key}\") failed (SSL: key values mismatch)")
+                .into())
+        }
         false => Ok(()),
     }
 }

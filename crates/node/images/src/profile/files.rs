@@ -2,7 +2,7 @@
 
 use crate::template::Context;
 use crate::view::View;
-use orrery_userland::Stream;
+use orrery_sim::wrap;
 use orrery_userland::files::{Entry, FileKind, Files, FsError};
 
 impl View<'_> {
@@ -13,11 +13,8 @@ impl View<'_> {
         for (path, template) in files.iter() {
             let text = Context::new(self.container(), now).fill(template);
             if let Err(error) = self.write_with_parents(path, &text) {
-                self.container_mut().log(
-                    now,
-                    Stream::Err,
-                    &format!("cannot write {path}: {error}\n"),
-                );
+                self.container_mut()
+                    .log_error(now, &wrap!(error, "cannot write {path}: {error}\n"));
             }
         }
     }

@@ -14,7 +14,7 @@ use crate::worker::{PodWorker, container_at};
 use orrery_api::channel::{CLOSE, END, ERROR, INTERRUPT, STDERR, STDIN, STDOUT};
 use orrery_api::{Connect, ExecOptions, HttpResponse, Str, Value};
 use orrery_images::PodProcesses;
-use orrery_sim::{Time, decline};
+use orrery_sim::{Printout, Time};
 use orrery_userland::{Input, Stream as Channel};
 
 /// The maximum number of buffered stdin bytes.
@@ -110,7 +110,7 @@ impl ExecSession {
     }
 
     /// Encodes output as channel messages.
-    fn messages(&mut self, mut chunks: Vec<OutputChunk>) -> Vec<String> {
+    fn messages(&mut self, mut chunks: Vec<OutputChunk>) -> Vec<Printout> {
         chunks.retain(|(_, text)| !text.is_empty());
         if self.has_terminal && self.awaits_input {
             let (channel, last) = chunks.pop().unwrap_or((Channel::Out, Str::default()));
@@ -125,11 +125,12 @@ impl ExecSession {
             (Channel::Err, false) => format!("{STDERR}{text}"),
             (Channel::Out, false) => format!("{STDOUT}{text}"),
         };
-        let mut messages: Vec<String> = chunks.into_iter().map(message).collect();
+        let mut messages: Vec<Printout> =
+            chunks.into_iter().map(message).map(Printout::from).collect();
         if let Some(first) = messages.first_mut()
             && std::mem::take(&mut self.has_declined)
         {
-            *first = decline::marked(first);
+            *first = Printout::declined(first.as_str());
         }
         messages
     }

@@ -18,7 +18,7 @@ use orrery_api::rpc::NodeRequest;
 use orrery_api::types::Uid;
 use orrery_api::{Connect, HttpResponse, Key, LogOptions, MicroTime, Str, bytes, quote};
 use orrery_images::{self as images, Decline, PodProcesses};
-use orrery_sim::{Address, Duration, HostId, SharedSort, Time, decline};
+use orrery_sim::{Address, Duration, HostId, Printout, SharedSort, Time};
 use orrery_userland::{Input, Stream as Channel};
 
 /// The progress of a log request.
@@ -168,7 +168,7 @@ impl Kubelet {
                 respond(stream.client, response, out);
             }
             if !text.is_empty() {
-                let chunk = if is_declined { decline::marked(&text) } else { text };
+                let chunk = if is_declined { Printout::declined(text) } else { text.into() };
                 send_chunk(stream.client, chunk, out);
             }
         }

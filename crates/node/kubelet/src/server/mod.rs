@@ -30,8 +30,8 @@ use super::timer::Timer;
 use super::worker::PodWorker;
 use orrery_api::rpc::{FromNode, NodeRequest, ToNode};
 use orrery_api::types::Uid;
-use orrery_api::{Connect, HttpResponse, Str, quote};
-use orrery_sim::{Address, Duration, Time};
+use orrery_api::{Connect, HttpResponse, quote};
+use orrery_sim::{Address, Duration, Printout, Time};
 
 /// The maximum number of concurrent requests.
 const STREAMS_MAX: usize = 256;
@@ -285,8 +285,10 @@ fn respond((client, id): (Address, u32), response: HttpResponse, out: &mut Out) 
     out.send(client, FromNode::Answer(id, Arc::new(response)).into());
 }
 
-fn send_chunk((client, id): (Address, u32), text: impl Into<Str>, out: &mut Out) {
-    out.send(client, FromNode::More(id, text.into()).into());
+fn send_chunk((client, id): (Address, u32), text: impl Into<Printout>, out: &mut Out) {
+    let text: Printout = text.into();
+    let chunk = if text.is_declined() { FromNode::Declining } else { FromNode::More };
+    out.send(client, chunk(id, text.into_string().into()).into());
 }
 
 fn end_stream((client, id): (Address, u32), out: &mut Out) {

@@ -6,7 +6,7 @@ use std::net::{IpAddr, Ipv4Addr};
 
 use orrery_cidr::Prefix;
 use orrery_images::NfsAccess;
-use orrery_sim::format_declined;
+use orrery_sim::{Printout, declined, wrap};
 use orrery_userland::files::{PATH_MAX, absolute_path};
 use orrery_userland::glob;
 
@@ -45,12 +45,12 @@ pub struct Export {
 
 impl Export {
     /// Creates an entry, or fails with the reason why `exportfs` refuses it.
-    pub(crate) fn new(path: &str, client: &str, options: &str) -> Result<Self, String> {
+    pub(crate) fn new(path: &str, client: &str, options: &str) -> Result<Self, Printout> {
         if path.len() > PATH_MAX {
-            return Err("File name too long".to_owned());
+            return Err("File name too long".into());
         }
         if client.starts_with(['-', '@']) || client.starts_with("gss/") {
-            return Err(format_declined!("{client} is not simulated"));
+            return Err(declined!("{client} is not simulated"));
         }
         for option in options.split(',').filter(|it| !it.is_empty()) {
             let (name, value) = option.split_once('=').unwrap_or((option, ""));
@@ -59,11 +59,13 @@ impl Export {
                 _ if is_switch || HARMLESS.split(' ').any(|it| it == option) => {}
                 "fsid" if !value.is_empty() => {}
                 "anonuid" | "anongid" if value.parse::<u32>().is_ok() => {}
-                _ if SETTINGS.contains(&name) => return Err(format!("bad {name} \"{option}\"")),
-                _ if UNSIMULATED.contains(&name) => {
-                    return Err(format_declined!("{option} is not simulated"));
+                _ if SETTINGS.contains(&name) => {
+                    return Err(format!("bad {name} \"{option}\"").into());
                 }
-                _ => return Err(format!("unknown keyword \"{option}\"")),
+                _ if UNSIMULATED.contains(&name) => {
+                    return Err(declined!("{option} is not simulated"));
+                }
+                _ => return Err(format!("unknown keyword \"{option}\"").into()),
             }
         }
         let client = if client.is_empty() { "*" } else { client };
@@ -141,7 +143,7 @@ fn parse_network(text: &str) -> Option<Prefix> {
 pub(crate) struct ExportTable {
     pub exports: Vec<Export>,
     /// The warnings and errors, each on its own lines.
-    pub messages: String,
+    pub messages: Printout,
     pub has_errors: bool,
 }
 
@@ -163,18 +165,19 @@ impl ExportTable {
             for word in clients.split_whitespace().chain(everyone) {
                 count += 1;
                 if count > EXPORTS_MAX {
-                    let limit = format_declined!("more than {EXPORTS_MAX} exports");
-                    return self.add_error(&format!("simulation limit exceeded: {limit}"));
+                    let limit =
+                        declined!("simulation limit exceeded: more than {EXPORTS_MAX} exports");
+                    return self.add_error(limit);
                 }
                 if let Err(reason) = self.add((file, number), path, word) {
-                    self.add_error(&format!("{file}:{number}: {reason}"));
+                    self.add_error(wrap!(reason, "{file}:{number}: {reason}"));
                 }
             }
         }
     }
 
     /// Adds the entry for one `CLIENT(OPTIONS)` of a line.
-    fn add(&mut self, (file, line): (&str, u32), path: &str, word: &str) -> Result<(), String> {
+    fn add(&mut self, (file, line): (&str, u32), path: &str, word: &str) -> Result<(), Printout> {
         let (client, options) = word.split_once('(').unwrap_or((word, ")"));
         let options = options.strip_suffix(')').ok_or("syntax error: bad option list")?;
         let export = Export::new(path, client, options)?;
@@ -206,8 +209,8 @@ impl ExportTable {
         Ok(())
     }
 
-    pub(crate) fn add_error(&mut self, text: &str) {
-        self.messages += &format!("exportfs: {text}\n");
+    pub(crate) fn add_error(&mut self, text: impl Into<Printout>) {
+        self.messages += wrap!(text, "exportfs: {text}\n");
         self.has_errors = true;
     }
 }
@@ -257,7 +260,7 @@ mod tests {
     #[test]
     fn bad_entries_are_reported_and_tables_are_bounded() {
         let table = read("/a *(rw,fast)\n");
-        assert_eq!(table.messages, "exportfs: /etc/exports:1: unknown keyword \"fast\"\n");
+        assert_eq!(table.messages, "exportfs: /etc/exports:1: unknown keyword \"fast\"\n".into());
         assert!(table.exports.is_empty());
         assert!(read("/a *(rw\n").has_errors);
         assert!(read(&"/a *(rw)\n".repeat(EXPORTS_MAX + 1)).has_errors);

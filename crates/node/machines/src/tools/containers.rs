@@ -9,7 +9,7 @@ use orrery_api::types::Uid;
 use orrery_api::{Str, quote};
 use orrery_kubelet::Seen;
 use orrery_kubelet::cri::{Engine, Reference, digest_text, resolve};
-use orrery_sim::{Duration, Fingerprint, Time, declined, format_declined};
+use orrery_sim::{Duration, Fingerprint, Printout, Time, declined};
 
 /// Maximum number of unmanaged containers per machine.
 const UNMANAGED_MAX: usize = 50;
@@ -121,12 +121,12 @@ pub(super) fn create(
     (image, args): (&str, &[&str]),
     variables: &[&str],
     ctx: &MachineContext<'_>,
-) -> Result<UnmanagedContainer, String> {
+) -> Result<UnmanagedContainer, Printout> {
     if list_in_namespace(namespace, ctx).iter().any(|it| it.name == name) {
-        return Err(format!("the container name {} is already in use", quote(name)));
+        return Err(format!("the container name {} is already in use", quote(name)).into());
     }
     if ctx.containers.len() >= UNMANAGED_MAX {
-        return Err(format_declined!(
+        return Err(declined!(
             "no more than {UNMANAGED_MAX} containers are simulated here; remove some"
         ));
     }
@@ -134,12 +134,12 @@ pub(super) fn create(
     let id = super::crictl::digest(&id);
     let (program, _) = Reference::name_and_tag(image);
     let name = if name.is_empty() { format!("{program}-{id:.5}") } else { name.to_owned() };
-    UnmanagedContainer::start(
+    Ok(UnmanagedContainer::start(
         (namespace, id, &name),
         (resolve_image(image)?.0, args),
         variables,
         ctx.now,
-    )
+    )?)
 }
 
 /// Waits for a new container to exit, for at most `TIMEOUT`, and removes it on exit if

@@ -362,7 +362,7 @@ fn logs(
     let output = lines.into_iter().map(|line| {
         let time =
             if args.has("t") { format!("{} ", MicroTime::at(line.time)) } else { String::new() };
-        (if line.is_error { Stream::Err } else { Stream::Out }, time + &line.text)
+        (if line.is_error { Stream::Err } else { Stream::Out }, (time + &line.text).into())
     });
     Ok(ToolResult { output: output.collect(), ..ToolResult::default() })
 }
@@ -464,7 +464,7 @@ fn stop(
 ) -> Result<ToolResult, ToolResult> {
     let mut result = ToolResult::default();
     for (record, run) in named(args, kubelet, ctx)? {
-        result.output.push((Stream::Out, format!("{}\n", run.id)));
+        result.output.push((Stream::Out, format!("{}\n", run.id).into()));
         if run.is_running() {
             result.effects.push(Effect::StopContainer(record.uid(), run.name.clone()));
         }

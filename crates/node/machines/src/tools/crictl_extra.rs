@@ -125,7 +125,7 @@ pub(super) fn remove(
             result.code = 1;
             continue;
         }
-        result.output.push((Stream::Out, format!("{typed}\n")));
+        result.output.push((Stream::Out, format!("{typed}\n").into()));
         let stop = run.is_running().then(|| Effect::StopContainer(record.uid(), run.name.clone()));
         result.effects.extend(stop.into_iter().chain([Effect::RemovePodContainer(id)]));
     }
@@ -160,7 +160,7 @@ pub(super) fn remove_images(
             || kubelet.containers_called("").any(|(_, run)| Some(&run.image.id) == id);
         let is_named = args.operands.iter().any(|wanted| is_called(image, wanted));
         if is_named || args.has("a") || args.has("q") && !is_used {
-            result.output.push((Stream::Out, format!("Deleted: {name}\n")));
+            result.output.push((Stream::Out, format!("Deleted: {name}\n").into()));
             result.effects.push(Effect::RemoveImage(name.clone()));
         }
     }

@@ -6,7 +6,7 @@
 use super::containers::{self, ContainerSummary};
 use super::{Effect, MachineContext, ToolResult, crictl};
 use orrery_kubelet::cri::{self, Engine};
-use orrery_sim::{Duration, SharedSort, format_declined};
+use orrery_sim::{Duration, Printout, SharedSort, declined, wrap};
 
 const RUNTIME: &str = "io.containerd.runc.v2";
 const MANIFEST: &str = "application/vnd.docker.distribution.manifest.v2+json";
@@ -113,7 +113,7 @@ pub(super) fn ctr(args: &[&str], ctx: &MachineContext<'_>) -> ToolResult {
              containerd CLI\n\n\nUSAGE:\n   ctr [global options] command [command options]\n",
         ),
         _ => run_mutating(namespace, &argv, ctx)
-            .unwrap_or_else(|reason| ToolResult::failed(1, format!("ctr: {reason}\n"))),
+            .unwrap_or_else(|reason| ToolResult::failed(1, wrap!(reason, "ctr: {reason}\n"))),
     }
 }
 
@@ -122,7 +122,7 @@ fn run_mutating(
     namespace: &str,
     argv: &[&str],
     ctx: &MachineContext<'_>,
-) -> Result<ToolResult, String> {
+) -> Result<ToolResult, Printout> {
     let positional: Vec<&str> = argv.iter().copied().filter(|arg| !arg.starts_with('-')).collect();
     Ok(match positional[..] {
         ["images" | "image" | "i", "pull", image] => {
@@ -152,7 +152,7 @@ fn run_mutating(
             ToolResult::with_effect(containers::find_container(namespace, id, ctx)?.remove(false)?)
         }
         _ => {
-            return Err(format_declined!(
+            return Err(declined!(
                 "{}: this is not simulated",
                 positional[..positional.len().min(2)].join(" ")
             ));

@@ -8,7 +8,7 @@ use super::text::{ago, columns, size};
 use super::{Effect, MachineContext, ToolResult, Unit, crictl};
 use orrery_api::{Str, Timestamp, Value};
 use orrery_kubelet::cri::Engine;
-use orrery_sim::{Duration, SharedSort, format_declined};
+use orrery_sim::{Duration, Printout, SharedSort, declined, wrap};
 use orrery_userland::Stream;
 use orrery_userland::getopt::{Args, Style, Syntax};
 
@@ -40,7 +40,7 @@ pub(super) fn docker(args: &[&str], ctx: &MachineContext<'_>) -> ToolResult {
         }
         _ if ctx.is_stopped(Unit::DOCKER) => ToolResult::failed(1, DAEMON_DOWN),
         _ => run("moby", args, ctx).unwrap_or_else(|reason| {
-            ToolResult::failed(1, format!("Error response from daemon: {reason}\n"))
+            ToolResult::failed(1, wrap!(reason, "Error response from daemon: {reason}\n"))
         }),
     }
 }
@@ -52,9 +52,10 @@ pub(super) fn nerdctl(args: &[&str], ctx: &MachineContext<'_>) -> ToolResult {
         return ToolResult::stdout(format!("nerdctl version {NERDCTL_VERSION}\n"));
     }
     let socket = Engine::Containerd.socket();
-    let result = match ctx.is_stopped(Unit::CONTAINERD) {
+    let result: Result<_, Printout> = match ctx.is_stopped(Unit::CONTAINERD) {
         true => {
-            Err(format!("cannot access containerd socket \"{socket}\": no such file or directory"))
+            Err(format!("cannot access containerd socket \"{socket}\": no such file or directory")
+                .into())
         }
         false if argv == ["version"] => Ok(ToolResult::stdout(format!(
             "Client:\n Version:\tv{NERDCTL_VERSION}\n OS/Arch:\tlinux/amd64\n\nServer:\n \
@@ -63,7 +64,7 @@ pub(super) fn nerdctl(args: &[&str], ctx: &MachineContext<'_>) -> ToolResult {
         ))),
         false => run(namespace, &argv, ctx),
     };
-    result.unwrap_or_else(|reason| ToolResult::failed(1, format!("FATA[0000] {reason}\n")))
+    result.unwrap_or_else(|reason| ToolResult::failed(1, wrap!(reason, "FATA[0000] {reason}\n")))
 }
 
 /// Runs `runc`, of which only the version is simulated.
@@ -77,24 +78,24 @@ pub(super) fn runc(args: &[&str]) -> ToolResult {
 }
 
 /// Returns a note for each flag of `run` that has no effect, such as `-p`.
-fn ignored_flags(parsed: &Args<'_>) -> Vec<(Stream, String)> {
+fn ignored_flags(parsed: &Args<'_>) -> Vec<(Stream, Printout)> {
     let ignored = parsed.flags.iter().filter(|(name, _)| !RUN_FLAGS.contains(name));
     let note = |(name, _): &(&str, &str)| {
         let dashes = &"--"[..name.len().min(2)];
-        (Stream::Err, format_declined!("run: {dashes}{name} is not simulated, and has no effect\n"))
+        (Stream::Err, declined!("run: {dashes}{name} is not simulated, and has no effect\n"))
     };
     ignored.map(note).collect()
 }
 
 // long: one match arm per subcommand.
-fn run(namespace: &str, argv: &[&str], ctx: &MachineContext<'_>) -> Result<ToolResult, String> {
+fn run(namespace: &str, argv: &[&str], ctx: &MachineContext<'_>) -> Result<ToolResult, Printout> {
     let (command, rest) = match argv {
         ["container", "ls", rest @ ..] => ("ps", rest),
         ["image", "ls", rest @ ..] => ("images", rest),
         [command, rest @ ..] => (*command, rest),
         [] => {
             return Err(
-                "name a command: ps, images, pull, run, logs, inspect, exec, stop, rm".to_owned()
+                "name a command: ps, images, pull, run, logs, inspect, exec, stop, rm".into()
             );
         }
     };
@@ -167,7 +168,7 @@ fn run(namespace: &str, argv: &[&str], ctx: &MachineContext<'_>) -> Result<ToolR
                 }
             }
         }
-        _ => return Err(format_declined!("{command}: this is not simulated")),
+        _ => return Err(declined!("{command}: this is not simulated")),
     })
 }
 

@@ -9,14 +9,12 @@ use super::{MachineContext, ToolResult};
 use orrery_api::Timestamp;
 use orrery_proxy::iptables::{Table, Tables};
 use orrery_proxy::{Agent, Rules};
-use orrery_sim::{declined, format_declined};
+use orrery_sim::declined;
 use orrery_userland::Stream;
 
 /// The error for commands that would modify rules.
-const READ_ONLY_ERROR: &str = declined!(
-    "the rules follow the Services here, and are not changed by hand: that is not \
-                     simulated\n"
-);
+const READ_ONLY_ERROR: &str =
+    "the rules follow the Services here, and are not changed by hand: that is not simulated\n";
 
 /// Returns the tables that kube-proxy has programmed, or empty ones.
 fn tables(ctx: &MachineContext<'_>) -> [Table; 3] {
@@ -54,7 +52,7 @@ fn has_switch(args: &[&str], short: char, long: &str) -> bool {
 fn print_rules(program: &str, rules: String, wants_counters: bool) -> ToolResult {
     let mut result = ToolResult::stdout(rules);
     if wants_counters {
-        let warning = format_declined!("{program}: packet and byte counters are not simulated\n");
+        let warning = declined!("{program}: packet and byte counters are not simulated\n");
         result.output.insert(0, (Stream::Err, warning));
     }
     result
@@ -104,7 +102,7 @@ pub(super) fn iptables(args: &[&str], ctx: &MachineContext<'_>) -> ToolResult {
     let Some(command) = args.iter().find(is_command) else {
         let is_change = args.iter().any(|arg| arg.starts_with('-') && *arg != "-t");
         return match is_change {
-            true => ToolResult::failed(1, format!("iptables: {READ_ONLY_ERROR}")),
+            true => ToolResult::failed(1, declined!("iptables: {READ_ONLY_ERROR}")),
             false => ToolResult::failed(
                 2,
                 "iptables v1.8.9 (nf_tables): no command specified\nTry `iptables -h' or 'iptables \
@@ -151,6 +149,6 @@ pub(super) fn nft(args: &[&str], ctx: &MachineContext<'_>) -> ToolResult {
             format!("Error: No such file or directory\nlist table {family} {name}\n"),
         ),
         (["list", ..], _) => ToolResult::failed(1, "Error: syntax error\n"),
-        _ => ToolResult::failed(1, format!("nft: {READ_ONLY_ERROR}")),
+        _ => ToolResult::failed(1, declined!("nft: {READ_ONLY_ERROR}")),
     }
 }

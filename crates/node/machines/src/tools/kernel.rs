@@ -4,8 +4,8 @@
 
 use super::{MachineContext, ToolResult};
 use crate::kernel::{self, SWAP_DEVICE};
-use orrery_sim::format_declined;
 use orrery_sim::support::Table;
+use orrery_sim::{Printout, declined, wrap};
 use orrery_userland::Stream;
 use orrery_userland::getopt::{Args, Flags, Style};
 
@@ -39,12 +39,14 @@ fn swap(name: &str, args: &Args<'_>, ctx: &MachineContext<'_>) -> ToolResult {
             "swapoff: bad usage\nTry 'swapoff --help' for more information.\n",
         ),
         [] if !is_on => ToolResult::default(),
-        [] if args.has("s") => ToolResult::stdout(ctx.read(kernel::SWAPS).unwrap_or_default()),
+        [] if args.has("s") => {
+            ToolResult::stdout(ctx.read(kernel::SWAPS).unwrap_or_default().as_str())
+        }
         [] => ToolResult::stdout(format!(
             "NAME      TYPE      SIZE USED PRIO\n{SWAP_DEVICE} partition   2G   0B   -2\n"
         )),
         [SWAP_DEVICE] => ToolResult::with_effect(kernel::set_swap(turns_on)),
-        _ => ToolResult::failed(2, format_declined!("{name}: only {SWAP_DEVICE} is simulated\n")),
+        _ => ToolResult::failed(2, declined!("{name}: only {SWAP_DEVICE} is simulated\n")),
     }
 }
 
@@ -67,7 +69,7 @@ fn modprobe(args: &Args<'_>, ctx: &MachineContext<'_>) -> ToolResult {
     let count = if args.has("a|r") { usize::MAX } else { 1 };
     for name in args.operands.iter().take(count).map(|name| name.replace('-', "_")) {
         if kernel::module_size(&name).is_none() {
-            let text = format_declined!(
+            let text = declined!(
                 "modprobe: FATAL: Module {name} not found in directory /lib/modules/6.1.0\n\
                  modprobe: modules other than those for Kubernetes are not simulated\n"
             );
@@ -98,7 +100,7 @@ fn sysctl(args: &Args<'_>, ctx: &MachineContext<'_>) -> ToolResult {
         for path in paths {
             match ctx.read(path) {
                 Some(text) => run.load(&text),
-                None => run.fail(&format!("cannot open \"{path}\": No such file or directory")),
+                None => run.fail(format!("cannot open \"{path}\": No such file or directory")),
             }
         }
     } else if args.has("a") {
@@ -109,10 +111,10 @@ fn sysctl(args: &Args<'_>, ctx: &MachineContext<'_>) -> ToolResult {
     } else {
         for operand in &args.operands {
             match operand.split_once('=') {
-                Some(("", _)) => run.fail(&format!("malformed setting \"{operand}\"")),
+                Some(("", _)) => run.fail(format!("malformed setting \"{operand}\"")),
                 Some((key, value)) => run.access(key.trim(), Some(value.trim())),
                 None if args.has("w") => {
-                    run.fail(&format!("\"{operand}\" must be of the form name=value"));
+                    run.fail(format!("\"{operand}\" must be of the form name=value"));
                 }
                 None => run.access(operand, None),
             }
@@ -130,14 +132,14 @@ struct Sysctl<'a, 'b> {
 
 impl Sysctl<'_, '_> {
     fn print(&mut self, text: String) {
-        self.result.output.extend((!self.args.has("q")).then_some((Stream::Out, text)));
+        self.result.output.extend((!self.args.has("q")).then_some((Stream::Out, text.into())));
     }
 
-    fn warn(&mut self, text: &str) {
-        self.result.output.push((Stream::Err, format!("sysctl: {text}\n")));
+    fn warn(&mut self, text: impl Into<Printout>) {
+        self.result.output.push((Stream::Err, wrap!(text, "sysctl: {text}\n").into()));
     }
 
-    fn fail(&mut self, text: &str) {
+    fn fail(&mut self, text: impl Into<Printout>) {
         self.warn(text);
         self.result.code = 1;
     }
@@ -151,19 +153,19 @@ impl Sysctl<'_, '_> {
         let key = &key.replace('/', ".");
         let Some(old) = kernel::parameter(key, self.ctx.files) else {
             if !key.starts_with("net.bridge.") {
-                self.fail(&format_declined!("{key} is not simulated"));
+                self.fail(declined!("{key} is not simulated"));
             } else if !self.args.has("e") {
                 let path = kernel::parameter_path(key);
-                self.fail(&format!("cannot stat {path}: No such file or directory"));
+                self.fail(format!("cannot stat {path}: No such file or directory"));
             }
             return;
         };
         if let Some(new) = new {
             if new.parse::<u32>().is_err() {
-                return self.fail(&format!("setting key \"{key}\": Invalid argument"));
+                return self.fail(format!("setting key \"{key}\": Invalid argument"));
             }
             if new == "0" && (key.ends_with("ip_forward") || key.ends_with("call-iptables")) {
-                self.warn(&format_declined!("the effect of {key} on traffic is not simulated"));
+                self.warn(declined!("the effect of {key} on traffic is not simulated"));
             }
             self.result.effects.push(kernel::set_parameter(key, new));
         }

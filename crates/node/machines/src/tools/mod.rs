@@ -42,7 +42,7 @@ use orrery_api::{Collection, Resource, Str};
 use orrery_kubelet::Kubelet;
 use orrery_proxy as proxy;
 use orrery_sim::support::Table;
-use orrery_sim::{Duration, Rng, Time, format_declined};
+use orrery_sim::{Duration, Printout, Rng, Time, declined};
 use orrery_userland::Stream;
 use orrery_userland::files::{Entry, Files, absolute_path};
 use orrery_userland::getopt::{Args, FlagError, Flags, Style};
@@ -152,7 +152,7 @@ pub enum Effect {
 #[derive(Clone, Debug, Default)]
 pub struct ToolResult {
     /// The text written to stdout and stderr, in order.
-    pub output: Vec<(Stream, String)>,
+    pub output: Vec<(Stream, Printout)>,
     /// The exit code.
     pub code: i32,
     /// The simulated run time.
@@ -166,18 +166,18 @@ pub struct ToolResult {
 
 impl ToolResult {
     /// Returns a successful result that prints `text` to stdout.
-    pub fn stdout(text: impl Into<String>) -> Self {
+    pub fn stdout(text: impl Into<Printout>) -> Self {
         Self { output: vec![(Stream::Out, text.into())], ..Self::default() }
     }
 
     /// Returns a result that prints `text` to stderr and exits with `code`.
-    pub fn failed(code: i32, text: impl Into<String>) -> Self {
+    pub fn failed(code: i32, text: impl Into<Printout>) -> Self {
         Self { output: vec![(Stream::Err, text.into())], code, ..Self::default() }
     }
 
     /// Returns the refusal of a feature that the real program has.
     pub fn not_simulated(feature: &str) -> Self {
-        Self::failed(2, format_declined!("{feature} is not simulated\n"))
+        Self::failed(2, declined!("{feature} is not simulated\n"))
     }
 
     /// Returns a successful result with one effect and no output.
@@ -277,7 +277,7 @@ pub fn run(argv: &[Str], ctx: &MachineContext<'_>) -> ToolResult {
         "uptime" => processes::uptime(ctx),
         name => {
             let command = [&[name][..], &args[..args.len().min(1)]].concat().join(" ");
-            ToolResult::failed(1, format_declined!("{command}: this is not simulated\n"))
+            ToolResult::failed(1, declined!("{command}: this is not simulated\n"))
         }
     }
 }

@@ -4,7 +4,7 @@
 
 use super::{MachineContext, ToolResult, parse_flags};
 use crate::nfs::{self, Export, ExportTable, Server};
-use orrery_sim::format_declined;
+use orrery_sim::{declined, wrap};
 use orrery_userland::Stream;
 use orrery_userland::getopt::{Args, Style};
 
@@ -44,12 +44,12 @@ pub(super) fn exportfs(args: &[&str], ctx: &MachineContext<'_>) -> Result<ToolRe
             continue;
         }
         if let Err(error) = ctx.files.stat(&export.path) {
-            named.add_error(&format!("Failed to stat {}: {error}", export.path));
+            named.add_error(wrap!(error, "Failed to stat {}: {error}", export.path));
         }
         exports.push(export);
     }
     Ok(ToolResult {
-        output: vec![(Stream::Err, named.messages), (Stream::Out, out)],
+        output: vec![(Stream::Err, named.messages.into()), (Stream::Out, out.into())],
         code: i32::from(named.has_errors),
         ..ToolResult::with_effect(nfs::enforce(&exports))
     })
@@ -61,7 +61,7 @@ fn from_operands(args: &Args<'_>) -> ExportTable {
     for operand in &args.operands {
         let export = match operand.split_once(":/") {
             Some((client, path)) => Export::new(path, client, args.value("o").unwrap_or_default()),
-            None => Err(format!("Invalid exporting option: {operand}")),
+            None => Err(format!("Invalid exporting option: {operand}").into()),
         };
         match export {
             Ok(export) => table.exports.push(export),
@@ -99,7 +99,7 @@ pub(super) fn showmount(args: &[&str], ctx: &MachineContext<'_>) -> Result<ToolR
         None => return Err(failed("Unknown host")),
         Some(Server::Stopped) => return Err(failed("Program not registered")),
         Some(Server::Assumed) => {
-            let text = format_declined!(
+            let text = declined!(
                 "showmount: {host} has no NFS server installed, and is assumed to export every \
                  folder; listing them is not simulated\n"
             );

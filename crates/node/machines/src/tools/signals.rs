@@ -5,7 +5,7 @@
 use super::processes::{self, Owner};
 use super::{Effect, MachineContext, ToolResult, Unit};
 use orrery_api::Str;
-use orrery_sim::format_declined;
+use orrery_sim::declined;
 use orrery_userland::{ProgramState, Stream, pgrep};
 
 /// Runs `kill SIGNAL PID...`, where the shell has resolved the signal to its name.
@@ -15,9 +15,9 @@ pub(super) fn kill(args: &[&str], ctx: &MachineContext<'_>) -> ToolResult {
     let mut result = ToolResult::default();
     for pid in pids {
         let process = all.iter().find(|process| process.pid.to_string() == *pid);
-        let refusal = || format_declined!("kill: SIG{signal} to {pid} is not simulated");
+        let refusal = || declined!("kill: SIG{signal} to {pid} is not simulated");
         let effect = match (process.map(|process| &process.owner), *signal) {
-            (None, _) => Err(format!("bash: kill: ({pid}) - No such process")),
+            (None, _) => Err(format!("bash: kill: ({pid}) - No such process").into()),
             // Signal 0 only tests whether the process exists.
             (Some(_), "EXIT") => continue,
             (Some(Owner::Pod(pod, name)), "KILL") => Ok(Effect::StopContainer(*pod, name.clone())),

@@ -7,7 +7,7 @@ use super::{Effect, MachineContext, ToolResult};
 use crate::ssh::SUPPORT;
 use orrery_api::base64;
 use orrery_pki::der;
-use orrery_sim::format_declined;
+use orrery_sim::declined;
 use orrery_userland::files::{Entry, absolute_path, parent_dir};
 use orrery_userland::getopt::Style;
 use sha2::{Digest, Sha256};
@@ -50,7 +50,7 @@ pub(super) fn ssh_keygen(
         return Ok(ToolResult::stdout(if args.has("l") { described } else { public }));
     }
     if ctx.files.entry(&path).is_ok() {
-        let text = format_declined!(
+        let text = declined!(
             "{name} already exists.\nssh-keygen: overwriting is not simulated; remove the file first\n"
         );
         return Err(ToolResult::failed(1, text));

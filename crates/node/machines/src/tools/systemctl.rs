@@ -6,7 +6,7 @@ use super::systemctl_status::{property, status};
 use super::{Effect, MachineContext, Service, ToolResult, Unit};
 use crate::nfs;
 use crate::systemd::{self, UnitFiles, unit_file_state};
-use orrery_sim::format_declined;
+use orrery_sim::declined;
 use orrery_sim::support::{Support, Table};
 use orrery_userland::Stream;
 use orrery_userland::files::read_link;
@@ -60,7 +60,7 @@ pub(super) fn systemctl(args: &[&str], ctx: &MachineContext<'_>) -> Result<ToolR
         }
         for part in parts {
             if matches!(command, "status" | "cat" | "show") && !codes.is_empty() {
-                result.output.push((Stream::Out, "\n".to_owned()));
+                result.output.push((Stream::Out, "\n".into()));
             }
             result.output.extend(part.output);
             result.effects.extend(part.effects);
@@ -180,7 +180,7 @@ fn run_on_unit(
             "Warning: The unit file, source configuration file or drop-ins of {name}.service \
              changed on disk. Run 'systemctl daemon-reload' to reload units.\n"
         );
-        result.output.insert(0, (Stream::Err, warning));
+        result.output.insert(0, (Stream::Err, warning.into()));
     }
     result
 }
@@ -241,9 +241,7 @@ fn change_state(command: &str, service: &Service, ctx: &MachineContext<'_>) -> T
     if starts && unit == Unit::Kubelet {
         let settings = crate::kubelet::start(ctx.units, (ctx.info, None), ctx.files);
         for setting in settings.into_iter().flat_map(|it| it.ignored.unsimulated) {
-            result
-                .output
-                .push((Stream::Err, format_declined!("kubelet: {setting} is not simulated\n")));
+            result.output.push((Stream::Err, declined!("kubelet: {setting} is not simulated\n")));
         }
     }
     result
@@ -287,7 +285,7 @@ fn change_links(
         _ => ToolResult::default(),
     };
     if let Some((text, effect)) = change {
-        result.output.insert(0, (Stream::Err, text));
+        result.output.insert(0, (Stream::Err, text.into()));
         result.effects.insert(0, effect);
     }
     result.effects.insert(0, Effect::DaemonReload);

@@ -1,8 +1,8 @@
 //! Parses a command line against a program's [support table](orrery_sim::support).
 
 use super::{Arg, Args, Parser, Style};
-use orrery_sim::format_declined;
 use orrery_sim::support::{Arity, Support, Table};
+use orrery_sim::{Printout, declined};
 
 /// The exit code of a program that was given a flag that is not simulated.
 const NOT_SIMULATED: i32 = 2;
@@ -11,7 +11,7 @@ const NOT_SIMULATED: i32 = 2;
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct FlagError {
     /// The text for stderr, without a final newline.
-    pub message: String,
+    pub message: Printout,
     pub code: i32,
 }
 
@@ -53,7 +53,7 @@ impl<'t> Flags<'t> {
             let program = self.program;
             let typed = || self.spell(name, is_long);
             if entry.support == Support::NotSimulated {
-                let message = format_declined!("{program}: {} is not simulated", typed());
+                let message = declined!("{program}: {} is not simulated", typed());
                 return Err(FlagError { message, code: NOT_SIMULATED });
             }
             let value = match entry.arity {
@@ -86,7 +86,7 @@ impl<'t> Flags<'t> {
         };
         let text = text.replace("\\n", "\n").replace("%p", self.program).replace("%n", name);
         let message = text.replace("%s", &self.spell(name, is_long));
-        FlagError { message, code: code.parse().unwrap_or(1) }
+        FlagError { message: message.into(), code: code.parse().unwrap_or(1) }
     }
 
     fn missing_value(self, name: &str, is_long: bool) -> FlagError {
@@ -97,7 +97,7 @@ impl<'t> Flags<'t> {
             (_, true) => format!("{program}: option '{typed}' requires an argument"),
             (_, false) => format!("{program}: option requires an argument -- '{name}'"),
         };
-        FlagError { message, ..self.unknown(name, is_long) }
+        FlagError { message: message.into(), ..self.unknown(name, is_long) }
     }
 }
 
@@ -107,7 +107,7 @@ mod tests {
 
     const FILE: &str = "[tool]\nunknown 3\nhonored n|lines= i|in-place? q\nunsimulated z|zero\n";
 
-    fn parse(line: &str) -> Result<Args<'_>, (i32, String)> {
+    fn parse(line: &str) -> Result<Args<'_>, (i32, Printout)> {
         let tables = [Table::of(FILE, "tool")];
         let args = line.split(' ').collect::<Vec<_>>();
         Flags::new("tool", &tables, Style::Gnu).parse(&args).map_err(|it| (it.code, it.message))
@@ -124,11 +124,11 @@ mod tests {
     fn no_flag_is_dropped() {
         for (line, code, message) in [
             ("--zero", 2, orrery_sim::declined!("tool: --zero is not simulated")),
-            ("-qy", 3, "tool: invalid option -- 'y'"),
-            ("--why", 3, "tool: unrecognized option '--why'"),
-            ("-n", 3, "tool: option requires an argument -- 'n'"),
+            ("-qy", 3, "tool: invalid option -- 'y'".into()),
+            ("--why", 3, "tool: unrecognized option '--why'".into()),
+            ("-n", 3, "tool: option requires an argument -- 'n'".into()),
         ] {
-            assert_eq!(parse(line), Err((code, message.to_owned())));
+            assert_eq!(parse(line), Err((code, message)));
         }
     }
 }

@@ -13,7 +13,7 @@ use super::shell::state::Shell;
 use super::shell::work::Work;
 use orrery_api::Str;
 use orrery_sim::budget::Budget;
-use orrery_sim::{Duration, Time};
+use orrery_sim::{Duration, Printout, Time};
 
 /// Maximum number of processes; `fork` fails beyond it.
 pub(crate) const PROCESSES_MAX: usize = 100;
@@ -338,13 +338,13 @@ impl Machine {
         &mut self,
         id: u32,
         stream: super::Stream,
-        text: &str,
+        text: &Printout,
         world: &mut dyn World,
     ) {
         let Some(at) = self.processes.iter().position(|process| process.id == id) else { return };
         let mut process = self.processes.remove(at);
         world.enter(process.attachment);
-        process.print(&mut self.kernel(world), stream, text);
+        process.report(&mut self.kernel(world), stream, text);
         self.processes.insert(at, process);
     }
 

@@ -34,9 +34,9 @@ impl Reach {
         let is_raw = [STREAM, DATAGRAM].contains(&request.method.as_str());
         let head = || joined("", &response_lines(response, now, (false, false)), "\r\n") + "\r\n";
         vec![match response.code {
-            200 if is_raw => (Stream::Out, response.body.to_string()),
-            501 if is_raw => (Stream::Err, format!("nc: {}", response.body)),
-            _ => (Stream::Out, head() + &response.body),
+            200 if is_raw => (Stream::Out, response.body.to_string().into()),
+            501 if is_raw => (Stream::Err, format!("nc: {}", response.body).into()),
+            _ => (Stream::Out, (head() + &response.body).into()),
         }]
     }
 }

@@ -13,7 +13,7 @@ use crate::files::{FileKind, Files, FsError, absolute_path};
 use crate::getopt::Names;
 use crate::{Flavour, ProgramState, Stream};
 use orrery_api::{HttpRequest, HttpResponse, Str, base64};
-use orrery_sim::{Duration, Time};
+use orrery_sim::{Duration, Printout, Time};
 
 /// Maximum number of redirects that one transfer follows, which is curl's default.
 pub(super) const REDIRECTS_MAX: u32 = 50;
@@ -215,7 +215,7 @@ impl Fetch {
         url_index: usize,
         jar: Option<Jar>,
         now: Time,
-    ) -> Result<Self, (String, i32)> {
+    ) -> Result<Self, (Printout, i32)> {
         let FetchArgs { method, body, query, timeout, is_insecure, .. } = &**command;
         let mut fetch = Self {
             timeout: *timeout,
@@ -409,7 +409,7 @@ impl Fetch {
                 _ if !goes_on => {}
                 Ok(fetch) => next = Next::Request(NetRequest::Http(fetch.into())),
                 Err((text, code)) => {
-                    output.push((Stream::Err, text));
+                    output.push((Stream::Err, text.into()));
                     next = Next::Exit(code);
                 }
             }

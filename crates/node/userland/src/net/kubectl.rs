@@ -9,6 +9,7 @@ use crate::files::{FileKind, Files, absolute_path, parent_dir, walk};
 use crate::{BYTES_MAX, ProgramState, Stream};
 use orrery_api::Str;
 use orrery_sim::budget::Exceeded;
+use orrery_sim::{Printout, wrap};
 
 /// The directory in which the kubelet mounts the service account's credentials.
 const SERVICE_ACCOUNT: &str = "/var/run/secrets/kubernetes.io/serviceaccount";
@@ -120,7 +121,7 @@ fn named_files(args: &[&str], env: ClientEnv<'_>) -> Result<Vec<(String, Str)>, 
             found.push((path, text));
         }
         if bytes > BYTES_MAX {
-            return Err(failed(format!("kubectl: {}\n", Exceeded::Bytes), 1));
+            return Err(failed(Printout::from("kubectl: ") + Exceeded::Bytes + "\n", 1));
         }
         roots.push(root);
     }
@@ -133,8 +134,8 @@ impl KubectlOutput {
         if let Some((path, text)) = &self.kubeconfig {
             _ = files.create_dir(parent_dir(path));
             if let Err(error) = files.write(path, FileKind::Text(text.clone())) {
-                let text = format!("error: open {path}: {}\n", error.message().to_lowercase());
-                return (vec![(Stream::Err, text)], Next::Exit(1));
+                let text = wrap!(error, "error: open {path}: {}\n", error.to_lowercase());
+                return (vec![(Stream::Err, text.into())], Next::Exit(1));
             }
         }
         let next = self.exit.map_or(Next::Request(NetRequest::Kubectl(None)), Next::Exit);

@@ -38,7 +38,7 @@ use super::shell::Shell;
 use super::{Flavour, ProgramState, Stream, World};
 use orrery_api::{HttpResponse, Str};
 use orrery_sim::support::Table;
-use orrery_sim::{Duration, Time, declined};
+use orrery_sim::{Duration, Printout, Time, declined, wrap};
 
 /// The network operation that a program requests.
 #[derive(Clone, PartialEq, Debug)]
@@ -79,13 +79,13 @@ pub enum NetResult {
     /// This address sent an HTTP response.
     Response(Ipv4Addr, Arc<HttpResponse>),
     /// Preformatted stdout and an exit code.
-    Text(String, i32),
+    Text(Printout, i32),
     /// What kubectl has done since its last result.
     Kubectl(Arc<KubectlOutput>),
 }
 
 /// The output of a program, as chunks in the order printed.
-pub type ProgramOutput = Vec<(Stream, String)>;
+pub type ProgramOutput = Vec<(Stream, Printout)>;
 
 /// What a program does after a result.
 #[derive(Clone, PartialEq, Debug)]
@@ -139,8 +139,8 @@ pub fn lookup_hosts_file(text: &str, name: &str) -> Option<Ipv4Addr> {
 }
 
 /// Returns the state of a program that has printed an error and exited.
-fn failed(text: String, code: i32) -> ProgramState {
-    ProgramState::Exited { output: vec![(Stream::Err, text)], code }
+fn failed(text: impl Into<Printout>, code: i32) -> ProgramState {
+    ProgramState::Exited { output: vec![(Stream::Err, text.into())], code }
 }
 
 /// Parses the arguments of `program` against the support table `table`.
@@ -170,7 +170,7 @@ impl NetRequest {
                     Ok(Self::Reach(reach.into()))
                 }
                 Err(reason) => parse_flags(name, name, &args)
-                    .and(Err(failed(format!("{name}: {reason}\n"), 1))),
+                    .and(Err(failed(wrap!(reason, "{name}: {reason}\n"), 1))),
             },
             "nslookup" | "dig" | "host" | "getent" => Ok(Self::Dns(argv.into())),
             "kubectl" => KubectlCommand::new(&args, env).map(|it| Self::Kubectl(Some(it.into()))),

@@ -9,7 +9,7 @@ use super::{NetRequest, NetResult, Next, ProgramOutput, Reach};
 use crate::Stream;
 use crate::getopt::Args;
 use orrery_api::Str;
-use orrery_sim::{Duration, declined};
+use orrery_sim::{Duration, Printout, declined};
 
 const INTERVAL_DEFAULT: Duration = Duration::from_secs(1);
 /// The shortest interval between packets.
@@ -33,7 +33,7 @@ pub(super) struct Ping {
 }
 
 impl Ping {
-    pub(super) fn parse(name: Str, args: &Args<'_>) -> Result<Self, &'static str> {
+    pub(super) fn parse(name: Str, args: &Args<'_>) -> Result<Self, Printout> {
         const INVALID: &str = "invalid number";
         let seconds = |flag: char| {
             let Some(text) = args.value(flag) else { return Ok(None) };
@@ -70,14 +70,17 @@ impl Ping {
             NetResult::TimedOut(ip, waited) | NetResult::NoRoute(ip, waited) => (ip, waited),
             _ => {
                 let error = format!("ping: bad address '{}'\n", self.name);
-                return (vec![(Stream::Err, error)], Next::Exit(1));
+                return (vec![(Stream::Err, error.into())], Next::Exit(1));
             }
         };
         let mut text = self.count_packet(ip, matches!(result, NetResult::Reached(_)));
         if self.count == Some(self.sent) || self.remaining.is_some_and(|it| it <= self.interval) {
             text += &self.statistics();
             let needed = self.remaining.and(self.count).unwrap_or(1);
-            return (vec![(Stream::Out, text)], Next::Exit(i32::from(self.received < needed)));
+            return (
+                vec![(Stream::Out, text.into())],
+                Next::Exit(i32::from(self.received < needed)),
+            );
         }
         self.remaining = self.remaining.map(|it| it - self.interval);
         let pause = self.interval - waited.min(self.interval);
@@ -87,7 +90,7 @@ impl Ping {
         next.timeout = Some(self.timeout());
         next.ping = Some(self);
         let then = Arc::new((Vec::new(), NetRequest::Reach(next.into())));
-        (vec![(Stream::Out, text)], Next::Request(NetRequest::Pause(pause, then)))
+        (vec![(Stream::Out, text.into())], Next::Request(NetRequest::Pause(pause, then)))
     }
 
     /// Counts a packet, and returns what is printed for it.

@@ -8,7 +8,7 @@ use super::ping::Ping;
 use super::{NetResult, ProgramOutput, parse_flags};
 use crate::Stream;
 use orrery_api::Str;
-use orrery_sim::{Duration, declined};
+use orrery_sim::{Duration, Printout, declined};
 
 /// A parsed `ping`, `nc` or `telnet` invocation.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -32,7 +32,7 @@ pub struct Reach {
 
 impl Reach {
     /// Parses the arguments, or returns an error message.
-    pub fn parse(program: &str, args: &[&str]) -> Result<Self, &'static str> {
+    pub fn parse(program: &str, args: &[&str]) -> Result<Self, Printout> {
         let args = parse_flags(program, program, args).map_err(|_| "invalid option")?;
         let number = |names: &str| args.value(names).map(|text| text.parse::<u32>().unwrap_or(0));
         let mut reach = Self {
@@ -71,18 +71,18 @@ impl Reach {
     pub fn render(&self, result: &NetResult) -> (ProgramOutput, i32) {
         let Self { program, host, .. } = self;
         if *result == NetResult::UnknownHost {
-            return (vec![(Stream::Err, format!("{program}: bad address '{host}'\n"))], 1);
+            return (vec![(Stream::Err, format!("{program}: bad address '{host}'\n").into())], 1);
         }
         let port = self.port.unwrap_or_default();
         match (result, program.as_str()) {
             (NetResult::Reached(_) | NetResult::Response(..), "telnet") => {
-                (vec![(Stream::Out, format!("Connected to {host}\n"))], 0)
+                (vec![(Stream::Out, format!("Connected to {host}\n").into())], 0)
             }
             (NetResult::Reached(_) | NetResult::Response(..), _) if self.is_quiet => (vec![], 0),
             // Nothing tells the sender of a datagram that it was dropped.
             (NetResult::TimedOut(..), _) if self.is_udp => (vec![], 0),
             (NetResult::Reached(ip) | NetResult::Response(ip, _), _) => {
-                (vec![(Stream::Err, format!("{host} ({ip}:{port}) open\n"))], 0)
+                (vec![(Stream::Err, format!("{host} ({ip}:{port}) open\n").into())], 0)
             }
             (NetResult::Closed(_) | NetResult::NoResponse(..), _) => (vec![], 0),
             (NetResult::Refused(ip) | NetResult::NoRoute(ip, _), _) => {
@@ -92,9 +92,9 @@ impl Reach {
                     "telnet" => format!("telnet: can't connect to remote host ({ip}): {reason}\n"),
                     _ => format!("nc: {host} ({ip}:{port}): {reason}\n"),
                 };
-                (vec![(Stream::Err, message)], 1)
+                (vec![(Stream::Err, message.into())], 1)
             }
-            _ => (vec![(Stream::Err, format!("{program}: timed out\n"))], 1),
+            _ => (vec![(Stream::Err, format!("{program}: timed out\n").into())], 1),
         }
     }
 }

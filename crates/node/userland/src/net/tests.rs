@@ -36,7 +36,7 @@ fn errors_match_recorded_output() {
     let check = |line: &str, result: &NetResult, text: &str, code: i32| {
         let mut files = crate::tests::FakeWorld::new();
         let (output, next) = fetch(line).advance(result, Time::default(), &mut files);
-        let output: String = output.into_iter().map(|(_, text)| text).collect();
+        let output: String = output.into_iter().map(|(_, text)| text.into_string()).collect();
         assert_eq!((output.as_str(), next), (text, Next::Exit(code)), "{line}");
     };
     let result = &NetResult::Refused(Ipv4Addr::new(10, 96, 77, 1));

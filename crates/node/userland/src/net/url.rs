@@ -3,7 +3,7 @@
 use std::fmt::Write;
 
 use orrery_api::Str;
-use orrery_sim::format_declined;
+use orrery_sim::{Printout, declined};
 
 /// Maximum number of URLs of one command.
 const URLS_MAX: usize = 10_000;
@@ -30,7 +30,7 @@ fn range(text: &str) -> Option<Vec<String>> {
 }
 
 /// Expands each `{a,b}` and `[1-3]` of the URLs. An error is curl's message.
-pub(super) fn expand(urls: &[Str]) -> Result<Vec<Str>, String> {
+pub(super) fn expand(urls: &[Str]) -> Result<Vec<Str>, Printout> {
     let mut all = Vec::new();
     for url in urls {
         all.extend(expand_one(url, URLS_MAX - all.len())?);
@@ -38,7 +38,7 @@ pub(super) fn expand(urls: &[Str]) -> Result<Vec<Str>, String> {
     Ok(all)
 }
 
-fn expand_one(url: &str, limit: usize) -> Result<Vec<Str>, String> {
+fn expand_one(url: &str, limit: usize) -> Result<Vec<Str>, Printout> {
     let mut all = vec![String::new()];
     let mut rest = url;
     while !rest.is_empty() {
@@ -57,7 +57,7 @@ fn expand_one(url: &str, limit: usize) -> Result<Vec<Str>, String> {
         };
         let count = all.len() * choices.len();
         if count > limit || count.saturating_mul(url.len()) > crate::BYTES_MAX {
-            return Err(format_declined!("simulation limit exceeded: more than {URLS_MAX} URLs"));
+            return Err(declined!("simulation limit exceeded: more than {URLS_MAX} URLs"));
         }
         match &choices[..] {
             [only] => all.iter_mut().for_each(|start| *start += only),

@@ -10,7 +10,7 @@ use super::{CertificateError, ClientEnv, NetRequest, NetResult, Next, ProgramOut
 use crate::files::{Files, absolute_path};
 use crate::{ProgramState, Stream};
 use orrery_api::{HttpResponse, Str, Timestamp};
-use orrery_sim::{Duration, Time};
+use orrery_sim::{Duration, Printout, Time, wrap};
 
 /// The number of redirects that BusyBox and GNU Wget follow.
 const REDIRECTS: (u32, u32) = (16, 20);
@@ -63,8 +63,12 @@ pub(super) fn configure(
 }
 
 /// Returns the message and exit code for a URL that is missing or invalid.
-pub(super) fn url_error(url: Option<&Str>) -> (String, i32) {
-    (url.map_or("wget: missing URL\n".to_owned(), |url| format!("wget: bad address '{url}'\n")), 1)
+pub(super) fn url_error(url: Option<&Str>) -> (Printout, i32) {
+    (
+        url.map_or("wget: missing URL\n".into(), |url| format!("wget: bad address '{url}'\n"))
+            .into(),
+        1,
+    )
 }
 
 /// The output of one request.
@@ -87,7 +91,7 @@ pub(super) fn report(
     match fetch.command.client {
         Client::GnuWget => report.gnu(result, files),
         _ => report.busybox(result, files).unwrap_or_else(|message| {
-            report.output.push((Stream::Err, format!("wget: {message}\n")));
+            report.output.push((Stream::Err, wrap!(message, "wget: {message}\n").into()));
             Next::Exit(1)
         }),
     }
@@ -95,9 +99,9 @@ pub(super) fn report(
 
 impl Report<'_> {
     /// Prints `text` unless `--quiet` is given.
-    fn log(&mut self, text: String) {
+    fn log(&mut self, text: impl Into<Printout>) {
         if !self.command.has("q|quiet") {
-            self.output.push((Stream::Err, text));
+            self.output.push((Stream::Err, text.into()));
         }
     }
 
@@ -116,7 +120,7 @@ impl Report<'_> {
     /// Prints the status line and the headers with `--server-response`.
     fn print_headers(&mut self, lines: &[String]) {
         if self.command.has("S|server-response") {
-            self.output.push((Stream::Err, joined("  ", lines, "\n")));
+            self.output.push((Stream::Err, joined("  ", lines, "\n").into()));
         }
     }
 
@@ -137,7 +141,7 @@ impl Report<'_> {
     }
 
     /// Prints a result as BusyBox does. `Err` holds its error message.
-    fn busybox(&mut self, result: &NetResult, files: &mut dyn Files) -> Result<Next, String> {
+    fn busybox(&mut self, result: &NetResult, files: &mut dyn Files) -> Result<Next, Printout> {
         let fetch = self.fetch;
         let (NetResult::Refused(ip)
         | NetResult::NoRoute(ip, _)
@@ -146,23 +150,23 @@ impl Report<'_> {
         | NetResult::NoResponse(ip, _)
         | NetResult::Response(ip, _)) = result
         else {
-            return Err(format!("bad address '{}'", fetch.authority()));
+            return Err(format!("bad address '{}'", fetch.authority()).into());
         };
         self.log(format!("Connecting to {} ({ip}:{})\n", fetch.authority(), fetch.port));
         let cannot_connect = |reason| format!("can't connect to remote host ({ip}): {reason}");
         let response = match result {
             NetResult::Response(_, response) => response,
-            NetResult::Refused(_) => return Err(cannot_connect("Connection refused")),
-            NetResult::NoRoute(..) => return Err(cannot_connect("No route to host")),
-            NetResult::Closed(_) => return Err("error getting response".to_owned()),
-            NetResult::NoResponse(..) => return Err("download timed out".to_owned()),
-            _ if fetch.timeout.is_some() => return Err("download timed out".to_owned()),
-            _ => return Err(cannot_connect("Connection timed out")),
+            NetResult::Refused(_) => return Err(cannot_connect("Connection refused").into()),
+            NetResult::NoRoute(..) => return Err(cannot_connect("No route to host").into()),
+            NetResult::Closed(_) => return Err("error getting response".into()),
+            NetResult::NoResponse(..) => return Err("download timed out".into()),
+            _ if fetch.timeout.is_some() => return Err("download timed out".into()),
+            _ => return Err(cannot_connect("Connection timed out").into()),
         };
         let mut lines = response_lines(response, self.now, (false, false));
         if response.code >= 400 {
             self.print_headers(&lines[..1]);
-            return Err(format!("server returned error: {}", lines[0]));
+            return Err(format!("server returned error: {}", lines[0]).into());
         }
         lines.push(String::new());
         self.print_headers(&lines);
@@ -174,17 +178,17 @@ impl Report<'_> {
         match self.file_name() {
             _ if self.command.has("spider") => self.log("remote file exists\n".to_owned()),
             Some(name) if self.would_clobber(&name, files) => {
-                return Err(format!("can't open '{name}': File exists"));
+                return Err(format!("can't open '{name}': File exists").into());
             }
             Some(name) => {
                 let saved = self.command.save(&name, &response.body, files);
-                saved.map_err(|error| format!("can't open '{name}': {}", error.message()))?;
+                saved.map_err(|error| wrap!(error, "can't open '{name}': {error}"))?;
                 let bar = busybox_progress(&name, orrery_api::bytes::len(&response.body));
                 self.log(format!("saving to '{name}'\n{bar}'{name}' saved\n"));
             }
             None => {
                 self.log("writing to stdout\n".to_owned());
-                self.output.push((Stream::Out, response.body.to_string()));
+                self.output.push((Stream::Out, response.body.to_string().into()));
                 self.log(
                     busybox_progress("-", orrery_api::bytes::len(&response.body))
                         + "written to stdout\n",
@@ -330,14 +334,14 @@ impl Report<'_> {
             }
             Some(name) => {
                 if let Err(error) = self.command.save(&name, body, files) {
-                    self.log(format!("{name}: {}\n", error.message()));
+                    self.log(wrap!(error, "{name}: {error}\n"));
                     return Next::Exit(3);
                 }
                 (brief, format!("Saving to: '{name}'\n{done} - '{name}' saved [{len}/{len}]\n\n"))
             }
             None => {
                 self.detail("Saving to: 'STDOUT'\n".to_owned());
-                self.output.push((Stream::Out, body.to_string()));
+                self.output.push((Stream::Out, body.to_string().into()));
                 (brief, format!("{done} - written to stdout [{len}/{len}]\n\n"))
             }
         };

@@ -7,7 +7,7 @@ use super::{Fetch, ProgramOutput};
 use crate::{BYTES_MAX, Stream};
 use orrery_api::HttpResponse;
 use orrery_sim::budget::Exceeded;
-use orrery_sim::{Time, format_declined};
+use orrery_sim::{Printout, Time, declined};
 
 /// The end of a transfer: the server's address and response, the exit code and its message.
 type Outcome<'a> = (Option<(Ipv4Addr, &'a HttpResponse)>, i32, &'a str);
@@ -27,7 +27,7 @@ pub(super) fn write_out(fetch: &Fetch, outcome: Outcome, now: Time, output: &mut
     let mut stream = Stream::Out;
     let mut bytes = 0;
     while let Some((text, after)) = rest.split_once('%') {
-        output.push((stream, text.to_owned()));
+        output.push((stream, text.into()));
         let between = |open| after.strip_prefix(open).and_then(|it: &str| it.split_once('}'));
         let value;
         (value, rest) = if let Some((wanted, after)) = between("header{") {
@@ -40,8 +40,8 @@ pub(super) fn write_out(fetch: &Fetch, outcome: Outcome, now: Time, output: &mut
         } else if let Some((name, after)) = between("{") {
             let value = variable(name, fetch, outcome, (&head, now));
             let error = match NOT_SIMULATED.split(' ').any(|known| known == name) {
-                true => format_declined!("curl: --write-out variable '{name}' is not simulated\n"),
-                false => format!("curl: unknown --write-out variable: '{name}'\n"),
+                true => declined!("curl: --write-out variable '{name}' is not simulated\n"),
+                false => format!("curl: unknown --write-out variable: '{name}'\n").into(),
             };
             output.extend(value.is_none().then_some((Stream::Err, error)));
             (value, after)
@@ -50,11 +50,11 @@ pub(super) fn write_out(fetch: &Fetch, outcome: Outcome, now: Time, output: &mut
         };
         bytes += value.as_ref().map_or(0, String::len) + 64;
         if bytes > BYTES_MAX {
-            return output.push((Stream::Err, format!("curl: {}\n", Exceeded::Bytes)));
+            return output.push((Stream::Err, Printout::from("curl: ") + Exceeded::Bytes + "\n"));
         }
-        output.extend(value.map(|value| (stream, value)));
+        output.extend(value.map(|value| (stream, value.into())));
     }
-    output.push((stream, rest.to_owned()));
+    output.push((stream, rest.into()));
 }
 
 /// Returns the value of a variable. `head` is the status line and the headers.

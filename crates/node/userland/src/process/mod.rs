@@ -19,7 +19,7 @@ use super::{Stream, World};
 use crate::files::{FileKind, FsError};
 use orrery_api::Str;
 use orrery_sim::budget::{Budget, Exceeded};
-use orrery_sim::{Duration, Time, decline};
+use orrery_sim::{Duration, Printout, Time, wrap};
 
 /// Size in bytes up to which the writes of an endless program grow, like a stdio buffer.
 const FLOOD_BYTES: usize = 32 << 10;
@@ -283,14 +283,18 @@ impl Process {
         self.shell.code = 128 + signal_number("INT");
     }
 
+    /// Writes a program's output, and tells the world what it declines.
+    pub(crate) fn report(&mut self, kernel: &mut Kernel<'_>, stream: Stream, text: &Printout) {
+        if let Some(message) = text.declining_line() {
+            kernel.world.on_declined(message);
+        }
+        self.print(kernel, stream, text.as_str());
+    }
+
     /// Writes to the current destination of `stream`.
     pub(crate) fn print(&mut self, kernel: &mut Kernel<'_>, stream: Stream, text: &str) {
         if text.is_empty() {
             return;
-        }
-        if let Some(message) = decline::find(text) {
-            kernel.world.on_declined(&message);
-            return self.print(kernel, stream, &decline::unmarked(text));
         }
         kernel.bytes = kernel.bytes.saturating_add(text.len());
         let sink = if stream == Stream::Out { &self.io.out } else { &self.io.err };
@@ -303,7 +307,7 @@ impl Process {
                 if !kernel.pipes.write(*id, text) && self.exit_status.is_none() {
                     self.exit_status = Some(ExitStatus { code: 141, is_oom_killed: false });
                     if kernel.pipes.has_overflowed(*id) {
-                        self.print_error(kernel, &format!("write error: {}", Exceeded::Bytes));
+                        self.print_error(kernel, Printout::from("write error: ") + Exceeded::Bytes);
                     }
                 }
             }
@@ -314,14 +318,14 @@ impl Process {
                     && !self.has_write_error
                 {
                     self.has_write_error = true;
-                    self.print_error(kernel, &format!("write error: {error}"));
+                    self.print_error(kernel, wrap!(error, "write error: {error}"));
                 }
             }
         }
     }
 
     /// Prints the limit that the shell has exceeded, and aborts its command line or script.
-    pub(crate) fn abort(&mut self, limit: &str, kernel: &mut Kernel<'_>) {
+    pub(crate) fn abort(&mut self, limit: impl Into<Printout>, kernel: &mut Kernel<'_>) {
         self.print_error(kernel, limit);
         self.task = None;
         self.expanded_bytes.clear();
@@ -332,9 +336,9 @@ impl Process {
     }
 
     /// Prints a shell error (`sh: …`) to stderr.
-    pub(crate) fn print_error(&mut self, kernel: &mut Kernel<'_>, text: &str) {
-        let line = format!("{}{text}\n", self.shell.error_prefix());
-        self.print(kernel, Stream::Err, &line);
+    pub(crate) fn print_error(&mut self, kernel: &mut Kernel<'_>, text: impl Into<Printout>) {
+        let line = Printout::from(self.shell.error_prefix()) + text + "\n";
+        self.report(kernel, Stream::Err, &line);
     }
 
     /// Runs one step.

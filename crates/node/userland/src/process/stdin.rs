@@ -9,7 +9,9 @@ use crate::tools::{Call, check_lines, find_tool, options};
 use crate::{BYTES_MAX, Stream};
 use orrery_api::Str;
 use orrery_api::bytes::{from_text, to_text};
+use orrery_sim::Printout;
 use orrery_sim::budget::Exceeded;
+use orrery_sim::wrap;
 
 /// Size of stdin in bytes up to which a utility runs whenever more arrives.
 const EAGER_BYTES: usize = 64 << 10;
@@ -44,7 +46,7 @@ impl Process {
                     return Flow::Blocked;
                 }
                 if let Err(limit) = check_lines(&name, text) {
-                    return self.kill_at_limit(&name, limit.message(), kernel);
+                    return self.kill_at_limit(&name, limit.printout(), kernel);
                 }
             }
             let available =
@@ -69,7 +71,7 @@ impl Process {
             let Call { output, is_done_reading, commands, .. } = call;
             if is_too_long || !is_done_reading && input.as_ref().map_or(0, String::len) > BYTES_MAX
             {
-                return self.kill_at_limit(&name, &Exceeded::Bytes.to_string(), kernel);
+                return self.kill_at_limit(&name, Exceeded::Bytes.into(), kernel);
             }
             if outcome.is_err() && input.is_none() {
                 input = Some(String::new());
@@ -94,23 +96,26 @@ impl Process {
     fn print_from(
         &mut self,
         printed: usize,
-        output: Vec<(Stream, String)>,
+        output: Vec<(Stream, Printout)>,
         kernel: &mut Kernel<'_>,
     ) -> usize {
         let mut offset = 0;
         for (stream, text) in output {
             // More input can turn escaped bytes into a character, so real bytes are counted.
-            let bytes = from_text(&text);
+            let bytes = from_text(text.as_str());
             let from = printed.saturating_sub(offset).min(bytes.len());
             offset += bytes.len();
-            self.print(kernel, stream, &to_text(&bytes[from..]));
+            if from < bytes.len() {
+                let rest = to_text(&bytes[from..]);
+                self.report(kernel, stream, &text.map(|_| rest));
+            }
         }
         printed.max(offset)
     }
 
     /// Prints the limit that a program has exceeded, and kills it as if it were out of memory.
-    fn kill_at_limit(&mut self, name: &str, limit: &str, kernel: &mut Kernel<'_>) -> Flow {
-        self.print(kernel, Stream::Err, &format!("{name}: {limit}\n"));
+    fn kill_at_limit(&mut self, name: &str, limit: Printout, kernel: &mut Kernel<'_>) -> Flow {
+        self.report(kernel, Stream::Err, &wrap!(limit, "{name}: {limit}\n"));
         self.oom_kill(kernel)
     }
 
@@ -129,7 +134,7 @@ impl Process {
         text += &self.take_input(kernel);
         if text.len() > BYTES_MAX {
             let name = argv.first().filter(|_| !is_xargs).map_or("xargs", Str::as_str);
-            return self.kill_at_limit(name, &Exceeded::Bytes.to_string(), kernel);
+            return self.kill_at_limit(name, Exceeded::Bytes.into(), kernel);
         }
         if self.io.input.is_some_and(|id| !kernel.pipes.is_closed(id)) {
             let task = if is_xargs { Task::Xargs } else { Task::BufferStdin };

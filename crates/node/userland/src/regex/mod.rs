@@ -12,7 +12,7 @@ use std::ops::Range;
 
 use self::longest::Alternatives;
 use orrery_sim::budget::{Lookahead, search_steps};
-use orrery_sim::declined;
+use orrery_sim::{Printout, declined};
 
 /// The number of groups that capture: `\1` to `\9`. A search takes memory for each of them in each
 /// state of the automaton.
@@ -46,7 +46,7 @@ impl Regex {
     }
 
     /// Compiles an expression, or returns why it is refused.
-    pub fn compile(text: &str, syntax: Syntax, ignore_case: bool) -> Result<Self, &'static str> {
+    pub fn compile(text: &str, syntax: Syntax, ignore_case: bool) -> Result<Self, Printout> {
         const INVALID: &str = "Invalid regular expression";
         let source = if syntax == Syntax::Perl {
             perl::translate(text)
@@ -69,7 +69,7 @@ impl Regex {
         let flags = if ignore_case { "(?si)" } else { "(?s)" };
         let regex = regex_lite::Regex::new(&(flags.to_owned() + &source)).map_err(|_| INVALID)?;
         if regex.captures_len() > 1 + CAPTURES_MAX {
-            return Err(INVALID);
+            return Err(INVALID.into());
         }
         let is_posix = !matches!(syntax, Syntax::Perl | Syntax::Relaxed);
         let lookahead = Lookahead::new(regex.as_str(), is_posix && source.contains('|')).into();
@@ -322,7 +322,7 @@ mod tests {
             let text = "a=1,b=22,";
             Ok(regex.find_all(text).map(|it| &text[it[0].clone().unwrap()]).collect::<Vec<_>>())
         };
-        assert_eq!(found(r"b=\K\d+"), Ok::<_, &str>(vec!["22"]));
+        assert_eq!(found(r"b=\K\d+"), Ok::<_, Printout>(vec!["22"]));
         assert_eq!(found(r"(?<==).*?(?=,)"), Ok(vec!["1", "22"]));
         assert!(found("a(?!b)").is_err() && found(r"a\Kb|c").is_err());
     }

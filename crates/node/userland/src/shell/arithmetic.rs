@@ -4,7 +4,7 @@
 //!
 //! Invariant: nesting depth is bounded, and no expression panics.
 
-use orrery_api::Str;
+use orrery_sim::Printout;
 use orrery_sim::budget::Budget;
 
 /// The variables that an expression can read and assign.
@@ -30,7 +30,7 @@ const PRECEDENCE: [&[&str]; 10] = [
 ];
 
 /// Evaluates an expression, or returns an error message.
-pub fn evaluate(text: &str, vars: &mut dyn Variables) -> Result<i64, Str> {
+pub fn evaluate(text: &str, vars: &mut dyn Variables) -> Result<i64, Printout> {
     let mut evaluator = ArithmeticEvaluator { rest: text, vars, budget: Budget::default() };
     evaluator.rest = evaluator.rest.trim_start();
     if evaluator.rest.is_empty() {
@@ -40,10 +40,10 @@ pub fn evaluate(text: &str, vars: &mut dyn Variables) -> Result<i64, Str> {
     while evaluator.eat(",") {
         value = evaluator.assignment()?;
     }
-    if evaluator.rest.trim().is_empty() { Ok(value) } else { Err(SYNTAX) }
+    if evaluator.rest.trim().is_empty() { Ok(value) } else { Err(SYNTAX.into()) }
 }
 
-const SYNTAX: Str = Str::new_static("arithmetic syntax error");
+const SYNTAX: &str = "arithmetic syntax error";
 
 struct ArithmeticEvaluator<'a> {
     rest: &'a str,
@@ -61,11 +61,11 @@ impl ArithmeticEvaluator<'_> {
         found.is_some()
     }
 
-    fn enter(&mut self) -> Result<(), Str> {
-        self.budget.enter().map_err(|limit| limit.to_string().into())
+    fn enter(&mut self) -> Result<(), Printout> {
+        self.budget.enter().map_err(|limit| limit.printout().into())
     }
 
-    fn assignment(&mut self) -> Result<i64, Str> {
+    fn assignment(&mut self) -> Result<i64, Printout> {
         self.enter()?;
         self.rest = self.rest.trim_start();
         let len = operand_len(self.rest);
@@ -92,20 +92,20 @@ impl ArithmeticEvaluator<'_> {
         Ok(value)
     }
 
-    fn ternary(&mut self) -> Result<i64, Str> {
+    fn ternary(&mut self) -> Result<i64, Printout> {
         let condition = self.level(0)?;
         if !self.eat("?") {
             return Ok(condition);
         }
         let then = self.assignment()?;
         if !self.eat(":") {
-            return Err(SYNTAX);
+            return Err(SYNTAX.into());
         }
         let otherwise = self.assignment()?;
         Ok(if condition != 0 { then } else { otherwise })
     }
 
-    fn level(&mut self, level: usize) -> Result<i64, Str> {
+    fn level(&mut self, level: usize) -> Result<i64, Printout> {
         let Some(operators) = PRECEDENCE.get(level) else { return self.atom() };
         let mut left = self.level(level + 1)?;
         loop {
@@ -127,21 +127,21 @@ impl ArithmeticEvaluator<'_> {
         }
     }
 
-    fn atom(&mut self) -> Result<i64, Str> {
+    fn atom(&mut self) -> Result<i64, Printout> {
         self.enter()?;
         let mut value = self.unary()?;
         if self.eat("**") {
             let exponent = u32::try_from(self.atom()?);
-            value = value.wrapping_pow(exponent.or(Err(Str::new_static("exponent less than 0")))?);
+            value = value.wrapping_pow(exponent.or(Err(Printout::from("exponent less than 0")))?);
         }
         self.budget.leave();
         Ok(value)
     }
 
-    fn unary(&mut self) -> Result<i64, Str> {
+    fn unary(&mut self) -> Result<i64, Printout> {
         if self.eat("(") {
             let value = self.assignment()?;
-            return if self.eat(")") { Ok(value) } else { Err(SYNTAX) };
+            return if self.eat(")") { Ok(value) } else { Err(SYNTAX.into()) };
         }
         for (token, step) in [("++", 1), ("--", -1)] {
             if self.eat(token) {
@@ -169,7 +169,7 @@ impl ArithmeticEvaluator<'_> {
         }
         let operand = self.operand()?;
         if operand.starts_with(|c: char| c.is_ascii_digit()) {
-            return number(&operand).ok_or(Str::new_static("value too great for base"));
+            return number(&operand).ok_or(Printout::from("value too great for base"));
         }
         let value = self.value(&operand);
         for (token, step) in [("++", 1), ("--", -1)] {
@@ -180,11 +180,11 @@ impl ArithmeticEvaluator<'_> {
         Ok(value)
     }
 
-    fn operand(&mut self) -> Result<String, Str> {
+    fn operand(&mut self) -> Result<String, Printout> {
         let rest = self.rest.trim_start().trim_start_matches('$');
         let (operand, rest) = rest.split_at(operand_len(rest));
         self.rest = rest;
-        if operand.is_empty() { Err(SYNTAX) } else { Ok(operand.to_owned()) }
+        if operand.is_empty() { Err(SYNTAX.into()) } else { Ok(operand.to_owned()) }
     }
 
     fn value(&self, name: &str) -> i64 {
@@ -213,8 +213,8 @@ fn number(text: &str) -> Option<i64> {
     Some(value.wrapping_mul(sign))
 }
 
-fn apply(operator: &str, left: i64, right: i64) -> Result<i64, Str> {
-    const DIVISION_BY_ZERO: Str = Str::new_static("division by 0 (error token is \"0\")");
+fn apply(operator: &str, left: i64, right: i64) -> Result<i64, Printout> {
+    const DIVISION_BY_ZERO: &str = "division by 0 (error token is \"0\")";
     Ok(match operator {
         "||" => i64::from(left != 0 || right != 0),
         "&&" => i64::from(left != 0 && right != 0),
@@ -232,9 +232,9 @@ fn apply(operator: &str, left: i64, right: i64) -> Result<i64, Str> {
         "+" => left.wrapping_add(right),
         "-" => left.wrapping_sub(right),
         "*" => left.wrapping_mul(right),
-        "/" if right == 0 => return Err(DIVISION_BY_ZERO),
+        "/" if right == 0 => return Err(DIVISION_BY_ZERO.into()),
         "/" => left.wrapping_div(right),
-        _ if right == 0 => return Err(DIVISION_BY_ZERO),
+        _ if right == 0 => return Err(DIVISION_BY_ZERO.into()),
         _ => left.wrapping_rem(right),
     })
 }
@@ -259,7 +259,8 @@ mod tests {
     fn expressions_are_evaluated() {
         let mut vars = BTreeMap::from([("i".to_owned(), 4)]);
         let mut check = |text: &str, expected: Result<i64, &str>| {
-            assert_eq!(evaluate(text, &mut vars), expected.map_err(Str::from), "{text}");
+            let found = evaluate(text, &mut vars).map_err(Printout::into_string);
+            assert_eq!(found, expected.map_err(String::from), "{text}");
         };
         check("1 + 2 * 3", Ok(7));
         check("(1+2)*3 - -1", Ok(10));
@@ -271,7 +272,7 @@ mod tests {
         check("i > 3 ? 10 : 20", Ok(10));
         check("1 << 4 | 1", Ok(17));
         check("$i/0", Err("division by 0 (error token is \"0\")"));
-        check("1 +", Err(&SYNTAX));
+        check("1 +", Err(SYNTAX));
         check("", Ok(0));
         check(&"(".repeat(10_000), Err(&Exceeded::Depth.to_string()));
         check(&"!".repeat(10_000), Err(&Exceeded::Depth.to_string()));

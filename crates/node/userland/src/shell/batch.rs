@@ -12,6 +12,7 @@ use crate::tools::options;
 use crate::{ITEM_BYTES, Stream, list_size, replace_bounded};
 use orrery_api::Str;
 use orrery_sim::budget::{Budget, Exceeded};
+use orrery_sim::{Printout, wrap};
 
 /// The number of items that fit one command line.
 const LINE_ITEMS: usize = 5000;
@@ -63,20 +64,20 @@ impl Process {
                     Batch { commands, code: 0, is_xargs: true, prints_commands: args.has('t') };
                 self.work.push(Work::Batch(batch.into()));
             }
-            Err(reason) => self.print(kernel, Stream::Err, &format!("xargs: {reason}\n")),
+            Err(reason) => self.report(kernel, Stream::Err, &wrap!(reason, "xargs: {reason}\n")),
         }
     }
 }
 
 /// Builds the commands that `xargs` runs for the input `text`.
-fn commands(args: &Args<'_>, text: &str) -> Result<VecDeque<Vec<Str>>, String> {
+fn commands(args: &Args<'_>, text: &str) -> Result<VecDeque<Vec<Str>>, Printout> {
     let command = if args.operands.is_empty() { &["echo"] } else { &args.operands[..] };
     let command: Vec<Str> = command.iter().map(|arg| Str::from(*arg)).collect();
     let placeholder = args.value("I|i").map(|it| if it.is_empty() { "{}" } else { it });
     let delimiter =
         args.value('d').map(|it| unescape(it, true).0).or(args.has('0').then(|| "\0".into()));
     let mut budget = Budget::default();
-    let mut charge = |bytes| budget.allocate(bytes).map_err(|limit| limit.to_string());
+    let mut charge = |bytes| budget.allocate(bytes).map_err(|limit| limit.printout());
     // The items, and the index of the first item of each line.
     let mut items = Vec::<Str>::new();
     let mut starts = Vec::new();
@@ -111,7 +112,7 @@ fn commands(args: &Args<'_>, text: &str) -> Result<VecDeque<Vec<Str>>, String> {
             Some(placeholder) => {
                 for arg in &mut argv {
                     let replaced = replace_bounded(arg, placeholder, &group[0]);
-                    *arg = replaced.ok_or_else(|| Exceeded::Bytes.to_string())?.into();
+                    *arg = replaced.ok_or_else(|| Exceeded::Bytes.printout())?.into();
                     charge(arg.len())?;
                 }
             }
@@ -122,12 +123,12 @@ fn commands(args: &Args<'_>, text: &str) -> Result<VecDeque<Vec<Str>>, String> {
 }
 
 /// Appends the items of a line without their quotes. Blanks separate items if it `splits`.
-fn split_quoted(line: &str, splits: bool, items: &mut Vec<Str>) -> Result<(), String> {
+fn split_quoted(line: &str, splits: bool, items: &mut Vec<Str>) -> Result<(), Printout> {
     let mut chars = line.chars();
     let mut item = None::<String>;
     let mut quote = None;
     while let Some(c) = chars.next() {
-        orrery_sim::budget::check_size(items.len() * ITEM_BYTES).map_err(|it| it.to_string())?;
+        orrery_sim::budget::check_size(items.len() * ITEM_BYTES)?;
         match (c, quote) {
             (' ' | '\t', None) if splits => items.extend(item.take().map(Str::from)),
             ('\\', None) => item.get_or_insert_default().extend(chars.next()),
@@ -141,5 +142,6 @@ fn split_quoted(line: &str, splits: bool, items: &mut Vec<Str>) -> Result<(), St
     Err(format!(
         "unmatched {} quote; by default quotes are special to xargs unless you use the -0 option",
         if quote == '"' { "double" } else { "single" }
-    ))
+    )
+    .into())
 }

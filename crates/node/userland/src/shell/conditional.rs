@@ -15,6 +15,7 @@ use crate::process::{Kernel, Process};
 use crate::regex::Regex;
 use orrery_api::Str;
 use orrery_sim::budget::Budget;
+use orrery_sim::wrap;
 
 /// Returns the text of a word that has neither quotes nor expansions, or else an empty string.
 pub(super) fn literal(word: &Word) -> &str {
@@ -147,7 +148,7 @@ impl Process {
         let Some(regex) = Regex::new(&pattern.replace(".*?", ".*"), true, false) else { return 2 };
         let steps = regex.steps(text);
         if let Err(limit) = Budget::default().step(steps) {
-            self.print_error(kernel, &format!("[[: {limit}"));
+            self.print_error(kernel, wrap!(limit, "[[: {limit}"));
             return 2;
         }
         kernel.bytes = kernel.bytes.saturating_add(usize::try_from(steps).unwrap_or(usize::MAX));

@@ -9,7 +9,7 @@ use crate::Stream;
 use crate::process::signal::{SIGNALS, signal_name, stops};
 use crate::process::{Kernel, Process, Task};
 use orrery_api::Str;
-use orrery_sim::Map;
+use orrery_sim::{Map, wrap};
 
 /// Maximum size of the job table. Beyond it, the oldest finished job is forgotten.
 const JOBS_MAX: usize = 1000;
@@ -193,9 +193,9 @@ impl Process {
                     }
                     continue;
                 }
-                Some((_, Some(error))) => format!("kill: ({arg}) - {error}"),
-                None if arg.starts_with('%') => format!("kill: {arg}: no such job"),
-                None => format!("kill: ({arg}) - No such process"),
+                Some((_, Some(error))) => wrap!(error, "kill: ({arg}) - {error}"),
+                None if arg.starts_with('%') => format!("kill: {arg}: no such job").into(),
+                None => format!("kill: ({arg}) - No such process").into(),
             };
             self.print_error(kernel, &text);
             self.shell.code = 1;

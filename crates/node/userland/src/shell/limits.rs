@@ -9,7 +9,7 @@ use crate::files::FileKind;
 use crate::getopt::{Args, Style, Syntax};
 use crate::process::{Kernel, Process};
 use orrery_api::Str;
-use orrery_sim::{declined, format_declined};
+use orrery_sim::{Printout, declined};
 
 const UNLIMITED: u64 = u64::MAX;
 /// The capability to raise a hard limit.
@@ -43,16 +43,14 @@ fn may_raise(kernel: &Kernel<'_>) -> bool {
 
 impl Process {
     /// Implements `ulimit [-HS] [-cflnsuv] [LIMIT]`.
-    pub(super) fn ulimit(&mut self, args: &[Str], kernel: &mut Kernel<'_>) -> Result<(), String> {
+    pub(super) fn ulimit(&mut self, args: &[Str], kernel: &mut Kernel<'_>) -> Result<(), Printout> {
         let args: Vec<&str> = args.iter().map(Str::as_str).collect();
         let args = Args::parse(&args, Syntax::new(Style::Gnu, ""));
         let mut flags = args.flags.iter().map(|(flag, _)| *flag).filter(|it| !"HS".contains(it));
         let flag = flags.next().unwrap_or("f");
         let known = RESOURCES.iter().find(|(letter, ..)| flag.starts_with(*letter));
         let (Some((letter, name, initial)), None) = (known, flags.next()) else {
-            return Err(
-                declined!("only one of -c, -f, -l, -n, -s, -u and -v is simulated").to_owned()
-            );
+            return Err(declined!("only one of -c, -f, -l, -n, -s, -u and -v is simulated"));
         };
         let changed = self.shell.limits.changed.iter().find(|(other, _)| other == letter);
         let [soft, hard] = changed.map_or(*initial, |(_, values)| *values);
@@ -85,18 +83,17 @@ impl Process {
             return Ok(());
         };
         Err(match dialect {
-            Dialect::Ash => format!("error setting limit: {reason}"),
-            Dialect::Dash => format!("error setting limit ({reason})"),
-            _ => format!("{name}: cannot modify limit: {reason}"),
+            Dialect::Ash => format!("error setting limit: {reason}").into(),
+            Dialect::Dash => format!("error setting limit ({reason})").into(),
+            _ => format!("{name}: cannot modify limit: {reason}").into(),
         })
     }
 
     /// Implements `umask [OCTAL]`.
-    pub(super) fn umask(&mut self, args: &[Str], kernel: &mut Kernel<'_>) -> Result<(), String> {
+    pub(super) fn umask(&mut self, args: &[Str], kernel: &mut Kernel<'_>) -> Result<(), Printout> {
         if let Some(text) = args.first() {
             let mask = u16::from_str_radix(text, 8).ok().filter(|mask| *mask <= 0o777);
-            let mask =
-                mask.ok_or_else(|| format_declined!("{text}: only an octal mask is simulated"))?;
+            let mask = mask.ok_or_else(|| declined!("{text}: only an octal mask is simulated"))?;
             self.shell.limits.umask = Some(mask);
         } else {
             let text = format!("{:04o}\n", self.shell.limits.umask.unwrap_or(0o022));

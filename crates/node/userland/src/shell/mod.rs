@@ -27,7 +27,7 @@ mod timed;
 pub mod work;
 
 pub use self::ast::{Dialect, Node, Script};
-pub use self::builtins::{Read, names};
+pub use self::builtins::{Read, eprint_command, names};
 pub use self::command::quote;
 pub use self::jobs::BackgroundJob;
 pub use self::parse::{last_command_name, parse_interactive};

@@ -501,7 +501,7 @@ mod tests {
     fn parse_message(text: &str, dialect: Dialect) -> String {
         match parse(text, dialect) {
             Ok(_) => "fine".to_owned(),
-            Err(error) => error.message("sh", dialect).trim_end().to_owned(),
+            Err(error) => error.message("sh", dialect).as_str().trim_end().to_owned(),
         }
     }
 

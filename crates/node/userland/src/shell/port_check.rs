@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use super::ast::{Node, Part, Redirect};
 use super::expand::{ExpandError, Expander, RedirectTarget};
-use orrery_sim::declined;
+use orrery_sim::{declined, wrap};
 
 /// The program that a world runs as `nc HOST PORT`, whether or not `nc` is installed.
 pub const DEV_TCP: &str = "/dev/tcp/";
@@ -38,7 +38,7 @@ impl Expander<'_> {
             return Ok(target);
         }
         let reason = REASONS.iter().find(|(words, _)| output.contains(words));
-        let reason = reason.map_or(declined!("not simulated"), |(_, reason)| reason);
-        Ok(RedirectTarget::Failed(format!("{path}: {reason}")))
+        let reason = reason.map_or(declined!("not simulated"), |(_, reason)| (*reason).into());
+        Ok(RedirectTarget::Failed(wrap!(reason, "{path}: {reason}")))
     }
 }

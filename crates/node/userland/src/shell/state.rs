@@ -12,7 +12,7 @@ use super::limits::Limits;
 use crate::{BYTES_MAX, list_size};
 use orrery_api::Str;
 use orrery_sim::budget::Exceeded;
-use orrery_sim::{Fingerprint, Map, format_declined};
+use orrery_sim::{Fingerprint, Map, Printout, declined};
 
 /// Maximum number of variables.
 const VARIABLES_MAX: usize = 10_000;
@@ -93,7 +93,7 @@ pub struct Shell {
     /// The output of each process substitution.
     pub fd_files: Vec<Str>,
     /// The message of a limit that the state has exceeded, until the shell aborts with it.
-    pub exceeded: Option<Str>,
+    pub exceeded: Option<Printout>,
 }
 
 impl Shell {
@@ -171,8 +171,7 @@ impl Shell {
         let before = self.vars.get(&name);
         let bytes = size(&name, &var);
         if before.is_none() && self.vars.len() >= VARIABLES_MAX {
-            let limit =
-                format_declined!("simulation limit exceeded: more than {VARIABLES_MAX} variables");
+            let limit = declined!("simulation limit exceeded: more than {VARIABLES_MAX} variables");
             self.exceeded = Some(limit.into());
             return;
         }
@@ -193,7 +192,7 @@ impl Shell {
     /// Returns whether a part of the state may take this many bytes, and records the limit if not.
     fn fits(&mut self, bytes: usize) -> bool {
         if bytes > BYTES_MAX {
-            self.exceeded = Some(Exceeded::Bytes.to_string().into());
+            self.exceeded = Some(Exceeded::Bytes.printout().into());
         }
         bytes <= BYTES_MAX
     }

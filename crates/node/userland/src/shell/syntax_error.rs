@@ -2,6 +2,7 @@
 
 use super::ast::Dialect;
 use orrery_api::Str;
+use orrery_sim::Printout;
 use orrery_sim::budget::Exceeded;
 
 /// A syntax error in a script.
@@ -28,7 +29,7 @@ pub enum SyntaxErrorKind {
 
 impl SyntaxError {
     /// Formats the error as the shell called `name` prints it.
-    pub fn message(&self, name: &str, dialect: Dialect) -> String {
+    pub fn message(&self, name: &str, dialect: Dialect) -> Printout {
         let line = self.line;
         let token_name =
             |token: &str| if token == "\n" { "newline".to_owned() } else { token.to_owned() };
@@ -39,7 +40,9 @@ impl SyntaxError {
             Dialect::Dash => format!("{name}: {line}: Syntax error: "),
         };
         let detail = match (&self.kind, dialect) {
-            (SyntaxErrorKind::Exceeded(limit), _) => limit.to_string(),
+            (SyntaxErrorKind::Exceeded(limit), _) => {
+                return Printout::from(prefix) + *limit + "\n";
+            }
             (SyntaxErrorKind::Unexpected(token), Dialect::Interactive | Dialect::Bash) => {
                 format!("syntax error near unexpected token `{}'", token_name(token))
             }
@@ -75,9 +78,9 @@ impl SyntaxError {
         };
         match (&self.kind, dialect) {
             (SyntaxErrorKind::Unexpected(_), Dialect::Bash) => {
-                format!("{prefix}{detail}\n{prefix}`{}'\n", self.source)
+                format!("{prefix}{detail}\n{prefix}`{}'\n", self.source).into()
             }
-            _ => format!("{prefix}{detail}\n"),
+            _ => format!("{prefix}{detail}\n").into(),
         }
     }
 

@@ -12,7 +12,7 @@ use crate::process::{Kernel, Process, Task};
 use crate::tools::filter::part;
 use crate::{Flavour, Stream};
 use orrery_api::Str;
-use orrery_sim::{Duration, declined, format_declined};
+use orrery_sim::{Duration, declined, wrap};
 
 /// Programs that read to EOF before printing. They are OOM-killed on an endless file.
 const READ_TO_EOF: [&str; 5] = ["sort", "tac", "tail", "wc", "rev"];
@@ -128,10 +128,10 @@ impl Process {
     /// has `sudo` may already do what root may.
     fn run_sudo(&mut self, args: &Args<'_>, kernel: &mut Kernel<'_>) {
         if args.value('u').is_some_and(|user| user != "root") {
-            self.print(
+            self.report(
                 kernel,
                 Stream::Err,
-                declined!("sudo: a user other than root is not simulated\n"),
+                &declined!("sudo: a user other than root is not simulated\n"),
             );
             return self.finish(2);
         }
@@ -141,7 +141,7 @@ impl Process {
         if (is_shell || shows_user) && kernel.world.process_env().uid != 0 {
             let text =
                 declined!("sudo: becoming root is not simulated here; you keep your own user\n");
-            self.print(kernel, Stream::Err, text);
+            self.report(kernel, Stream::Err, &text);
         }
         if is_shell {
             return self.run_program(&owned(&["bash"]), kernel);
@@ -159,10 +159,9 @@ impl Process {
             return;
         };
         if args.operands.len() > 1 {
-            let text = format_declined!(
-                "tail: following several files is not simulated; following '{name}'\n"
-            );
-            self.print(kernel, Stream::Err, &text);
+            let text =
+                declined!("tail: following several files is not simulated; following '{name}'\n");
+            self.report(kernel, Stream::Err, &text);
         }
         let path = absolute_path(&self.shell.cwd, name);
         let text = match kernel.world.entry(&path).map(|entry| entry.kind) {
@@ -170,12 +169,12 @@ impl Process {
             Ok(_) => Str::default(),
             Err(error) => {
                 let line = match kernel.world.process_env().flavour {
-                    Flavour::Busybox => format!("tail: can't open '{name}': {}\n", error.message()),
+                    Flavour::Busybox => wrap!(error, "tail: can't open '{name}': {error}\n"),
                     Flavour::Gnu => {
-                        format!("tail: cannot open '{name}' for reading: {}\n", error.message())
+                        wrap!(error, "tail: cannot open '{name}' for reading: {error}\n")
                     }
                 };
-                self.print(kernel, Stream::Err, &line);
+                self.report(kernel, Stream::Err, &line);
                 if !args.has("F|retry") {
                     self.print(kernel, Stream::Err, "tail: no files remaining\n");
                     self.shell.code = 1;

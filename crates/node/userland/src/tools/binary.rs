@@ -10,7 +10,7 @@ use crate::{Stream, gzip as format};
 use orrery_api::base64 as coding;
 use orrery_api::bytes::{from_text, to_text};
 use orrery_sim::support::Support;
-use orrery_sim::{declined, format_declined};
+use orrery_sim::{Printout, declined, wrap};
 
 /// The size in bytes up to which `dd` stores the random data that it writes to a file.
 const STORED_RANDOM_BYTES: u64 = 1 << 20;
@@ -122,8 +122,7 @@ pub(super) fn od(call: &mut Call<'_>) -> ToolResult {
         ["u2"] => ('u', 2, 5),
         ["u4" | "u"] => ('u', 4, 10),
         _ => {
-            return call
-                .fail(2, &format_declined!("the type {} is not simulated", types.join(" ")));
+            return call.fail(2, declined!("the type {} is not simulated", types.join(" ")));
         }
     };
     let limit = args.value('N').and_then(parse_size).map(|it| it.try_into().unwrap_or(usize::MAX));
@@ -188,7 +187,7 @@ pub(super) fn gzip(call: &mut Call<'_>) -> ToolResult {
             Ok(out) => to_text(&out),
             Err(reason) => {
                 let name = if name.is_empty() { "stdin" } else { name };
-                call.output.push((Stream::Err, format!("\ngzip: {name}: {reason}\n")));
+                call.output.push((Stream::Err, wrap!(reason, "\ngzip: {name}: {reason}\n").into()));
                 return Ok(1);
             }
         };
@@ -211,26 +210,26 @@ pub(super) fn gzip(call: &mut Call<'_>) -> ToolResult {
         let done =
             written.and_then(|()| if args.has('k') { Ok(()) } else { call.world.remove(&source) });
         if let Err(error) = done {
-            return call.fail(1, &format!("{target}: {error}"));
+            return call.fail(1, wrap!(error, "{target}: {error}"));
         }
     }
     Ok(i32::from(!all_read))
 }
 
 /// Checks the operands of `dd`.
-fn check_operands(args: &[orrery_api::Str]) -> Result<(), String> {
+fn check_operands(args: &[orrery_api::Str]) -> Result<(), Printout> {
     const HARMLESS: [&str; 7] =
         ["fsync", "fdatasync", "direct", "dsync", "sync", "fullblock", "noerror"];
     for arg in args {
         let (name, value) = arg.split_once('=').unwrap_or_default();
         match options::table("dd").support(name) {
-            None => return Err(format!("unrecognized operand '{arg}'")),
+            None => return Err(format!("unrecognized operand '{arg}'").into()),
             Some(Support::Harmless) if value.split(',').all(|it| HARMLESS.contains(&it)) => {}
             Some(Support::Honored) if !matches!(name, "bs" | "count" | "skip") => {}
             Some(Support::Honored) => {
                 _ = parse_size(value).ok_or(format!("invalid number: '{value}'"))?
             }
-            Some(_) => return Err(format_declined!("{arg} is not simulated")),
+            Some(_) => return Err(declined!("{arg} is not simulated")),
         }
     }
     Ok(())
@@ -286,7 +285,7 @@ pub(super) fn dd(call: &mut Call<'_>) -> ToolResult {
         if !matches!(error, FsError::NoSpace | FsError::Limit(_)) {
             return fail_open(call, to, error);
         }
-        call.print_error(&format!("error writing '{to}': {error}"));
+        call.print_error(wrap!(error, "error writing '{to}': {error}"));
         if error != FsError::NoSpace {
             return Ok(1);
         }
@@ -295,7 +294,7 @@ pub(super) fn dd(call: &mut Call<'_>) -> ToolResult {
     }
     if value("status=") != Some("none") {
         let counts = [read.min(written.saturating_add(block)), written];
-        call.output.push((Stream::Err, statistics(counts, block, call.is_busybox())));
+        call.output.push((Stream::Err, statistics(counts, block, call.is_busybox()).into()));
     }
     Ok(code)
 }
@@ -318,7 +317,7 @@ fn to_usize(bytes: u64) -> usize {
 
 fn fail_open(call: &mut Call<'_>, name: &str, error: FsError) -> ToolResult {
     let failed = if call.is_busybox() { "can't open" } else { "failed to open" };
-    call.fail(1, &format!("{failed} '{name}': {error}"))
+    call.fail(1, wrap!(error, "{failed} '{name}': {error}"))
 }
 
 /// Formats the report of `dd`, for a copy that takes 10 ms.

@@ -107,7 +107,7 @@ pub(super) fn column(call: &mut Call<'_>) -> ToolResult {
     let gap = args.value('o').unwrap_or("  ");
     let line_bytes: usize = widths.iter().map(|width| width + gap.len() + 1).sum();
     if let Err(limit) = check_size(line_bytes.saturating_mul(rows.len())) {
-        return call.fail(1, &limit.to_string());
+        return call.fail(1, &limit.printout());
     }
     for cells in rows {
         let mut line = String::new();

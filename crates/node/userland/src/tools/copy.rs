@@ -6,6 +6,7 @@ use super::file::{create_dir_all, parse_mode, print_cannot, remove_all};
 use super::{Call, ToolResult, lines};
 use crate::Stream;
 use crate::files::{Entry, FileKind, FsError, lookup_id, parent_dir};
+use orrery_sim::wrap;
 
 /// Implements `cp [OPTION]... FROM... TO`, `mv` and `install`.
 pub(super) fn copy(call: &mut Call<'_>) -> ToolResult {
@@ -27,7 +28,7 @@ pub(super) fn copy(call: &mut Call<'_>) -> ToolResult {
     let is_into = found.as_ref().is_ok_and(Entry::is_dir) && !args.has('T');
     if from.len() > 1 && !is_into {
         let reason = if found.is_ok() { FsError::NotDir } else { FsError::NotFound };
-        return call.fail(1, &format!("target '{to}': {reason}"));
+        return call.fail(1, wrap!(reason, "target '{to}': {reason}"));
     }
     let mut pairs = Vec::new();
     let mut asked = 0;
@@ -39,7 +40,7 @@ pub(super) fn copy(call: &mut Call<'_>) -> ToolResult {
         if exists && !args.has('n') {
             // Nothing is copied until every question has an answer.
             let text = call.stdin_so_far()?;
-            call.output.push((Stream::Err, format!("{}: overwrite '{to}'? ", call.name)));
+            call.output.push((Stream::Err, format!("{}: overwrite '{to}'? ", call.name).into()));
             let answer = lines(text).nth(asked).or(call.stdin_to_eof().ok().map(|_| ""));
             let Some(answer) = answer else { return Ok(0) };
             asked += 1;

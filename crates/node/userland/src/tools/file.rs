@@ -6,12 +6,12 @@ use super::printf::pad;
 use super::{Call, ToolResult};
 use crate::files::{FILES_MAX, FileKind, FsError, read_link, walk};
 use orrery_api::Str;
-use orrery_sim::{declined, format_declined};
+use orrery_sim::{declined, wrap};
 
 /// Prints `cannot ACTION 'NAME': ERROR`, in GNU or BusyBox wording.
 pub(crate) fn print_cannot(call: &mut Call<'_>, action: &str, name: &str, error: FsError) {
     let cannot = if call.is_busybox() { "can't" } else { "cannot" };
-    call.print_error(&format!("{cannot} {action} '{name}': {}", error.message()));
+    call.print_error(wrap!(error, "{cannot} {action} '{name}': {error}"));
 }
 
 /// Implements `basename PATH [SUFFIX]` and `basename -a [-s SUFFIX] PATH...`.
@@ -126,10 +126,8 @@ pub(crate) fn rmdir(call: &mut Call<'_>) -> ToolResult {
         if let Err(error) = removed {
             code = 1;
             match call.is_busybox() {
-                true => call.print_error(&format!("'{name}': {}", error.message())),
-                false => {
-                    call.print_error(&format!("failed to remove '{name}': {}", error.message()))
-                }
+                true => call.print_error(wrap!(error, "'{name}': {error}")),
+                false => call.print_error(wrap!(error, "failed to remove '{name}': {error}")),
             }
         }
     }
@@ -199,10 +197,10 @@ pub(crate) fn ln(call: &mut Call<'_>) -> ToolResult {
     if call.world.entry(&path).is_ok() || read_link(&*call.world, &path).is_some() {
         match call.is_busybox() {
             true => call.print_fs_error(name, FsError::Exists),
-            false => call.print_error(&format!(
-                "failed to create symbolic link '{name}': {}",
-                FsError::Exists.message()
-            )),
+            false => call.print_fs_error(
+                &format!("failed to create symbolic link '{name}'"),
+                FsError::Exists,
+            ),
         }
         return Ok(1);
     }
@@ -210,9 +208,7 @@ pub(crate) fn ln(call: &mut Call<'_>) -> ToolResult {
         true => FileKind::Link(target.into()),
         false => match call.world.entry(&call.path(target)) {
             Ok(entry) => {
-                call.print_error(&format_declined!(
-                    "hard links are not simulated; '{name}' is a copy"
-                ));
+                call.print_error(declined!("hard links are not simulated; '{name}' is a copy"));
                 entry.kind
             }
             Err(error) => {
@@ -251,7 +247,7 @@ pub(crate) fn chmod(call: &mut Call<'_>) -> ToolResult {
             match (call.is_busybox(), error) {
                 (true, _) => call.print_fs_error(name, error),
                 (_, FsError::NotFound) => print_cannot(call, "access", name, error),
-                _ => call.print_error(&format!("changing permissions of '{name}': {error}")),
+                _ => call.print_error(wrap!(error, "changing permissions of '{name}': {error}")),
             }
         }
     }
@@ -305,7 +301,7 @@ pub(crate) fn mktemp(call: &mut Call<'_>) -> ToolResult {
         () => call.world.write(&path, FileKind::Text(Str::default())),
     };
     if let Err(error) = created {
-        return call.fail(1, error.message());
+        return call.fail(1, error.printout());
     }
     _ = call.world.set_mode(&path, if args.has('d') { 0o700 } else { 0o600 });
     call.print(name + "\n");

@@ -123,13 +123,13 @@ pub(crate) fn tr(call: &mut Call<'_>) -> ToolResult {
         [.., extra] => return call.fail_usage(&format!("extra operand '{extra}'")),
     };
     let (Ok(from), Ok(to)) = (expand_set(from), expand_set(to)) else {
-        return call.fail(1, &Exceeded::Bytes.to_string());
+        return call.fail(1, Exceeded::Bytes);
     };
     let text = call.stdin_so_far()?;
     // A step searches 256 characters of a set.
     let steps = (from.len().max(to.len()) / 256) as u64 * text.len() as u64;
     if let Err(limit) = Budget::default().step(steps) {
-        return call.fail(1, &limit.to_string());
+        return call.fail(1, &limit.printout());
     }
     let position = |c: char| {
         let found = from.iter().rposition(|known| *known == c);
@@ -240,7 +240,7 @@ pub(crate) fn tee(call: &mut Call<'_>) -> ToolResult {
         let path = call.path(name);
         match *name {
             "/dev/stdout" | "/dev/tty" => call.print(call.stdin_to_eof()?),
-            "/dev/stderr" => call.output.push((Stream::Err, call.stdin_to_eof()?.to_owned())),
+            "/dev/stderr" => call.output.push((Stream::Err, call.stdin_to_eof()?.into())),
             _ => {}
         }
         // `tee` is rerun as input arrives, so it appends only once, at EOF.

@@ -10,7 +10,7 @@ use crate::{glob, replace_bounded};
 use orrery_api::Str;
 use orrery_sim::budget::{Budget, Exceeded};
 use orrery_sim::support::{Arity, Support};
-use orrery_sim::{declined, format_declined};
+use orrery_sim::{Printout, declined, wrap};
 
 /// Implements `find [PATH]... [EXPRESSION]`.
 pub(super) fn find(call: &mut Call<'_>) -> ToolResult {
@@ -48,7 +48,7 @@ pub(super) fn find(call: &mut Call<'_>) -> ToolResult {
         }
         for (path, entry, _) in all {
             if let Err(limit) = search.evaluate(&expression, &path, &entry, call) {
-                return call.fail(1, &limit.to_string());
+                return call.fail(1, &limit.printout());
             }
         }
     }
@@ -94,7 +94,7 @@ impl<'a> Search<'a> {
         self.rest.split_off_first().copied()
     }
 
-    fn alternatives(&mut self) -> Result<Expression<'a>, String> {
+    fn alternatives(&mut self) -> Result<Expression<'a>, Printout> {
         let mut any = Vec::new();
         let mut all = Vec::new();
         while self.rest.first().is_some_and(|next| *next != ")") {
@@ -108,8 +108,8 @@ impl<'a> Search<'a> {
         Ok(Expression::Any(any))
     }
 
-    fn operand(&mut self) -> Result<Expression<'a>, String> {
-        self.budget.enter().map_err(|limit| limit.to_string())?;
+    fn operand(&mut self) -> Result<Expression<'a>, Printout> {
+        self.budget.enter()?;
         let operand = match self.take().ok_or("expected an expression")? {
             "!" | "-not" => Expression::Not(self.operand()?.into()),
             "(" => {
@@ -122,13 +122,13 @@ impl<'a> Search<'a> {
         Ok(operand)
     }
 
-    fn test(&mut self, flag: &str) -> Result<Expression<'a>, String> {
+    fn test(&mut self, flag: &str) -> Result<Expression<'a>, Printout> {
         let name =
             flag.strip_prefix('-').ok_or(format!("paths must precede expression: `{flag}'"))?;
         let entry =
             options::table("find").get(name).ok_or(format!("unknown predicate `{flag}'"))?;
         if entry.support == Support::NotSimulated {
-            return Err(format_declined!("{flag} is not simulated"));
+            return Err(declined!("{flag} is not simulated"));
         }
         let name = entry.name();
         let missing = format!("missing argument to `{flag}'");
@@ -160,7 +160,7 @@ impl<'a> Search<'a> {
                     .first()
                     .is_some_and(|it| matches!(*it, "-print" | "-print0" | "-delete"))
                 {
-                    return Err(declined!("-exec as a test is not simulated").into());
+                    return Err(declined!("-exec as a test is not simulated"));
                 }
                 if rest[end] == ";" {
                     return Ok(Expression::Exec(&rest[..end]));
@@ -226,7 +226,7 @@ impl<'a> Search<'a> {
             Expression::Test("delete", _) if path != "." => {
                 let removed = call.world.remove(&call.path(path));
                 if let Err(error) = removed {
-                    call.print_error(&format!("cannot delete '{path}': {error}"));
+                    call.print_error(wrap!(error, "cannot delete '{path}': {error}"));
                     self.code = 1;
                 }
                 removed.is_ok()

@@ -10,6 +10,7 @@ use crate::files::{FileKind, walk};
 use crate::glob;
 use crate::regex::{Regex, Syntax};
 use orrery_sim::budget::{Exceeded, STEPS_MAX};
+use orrery_sim::{Printout, wrap};
 
 /// Implements `grep [OPTION]... PATTERNS [FILE]...`.
 pub(super) fn grep(call: &mut Call<'_>) -> ToolResult {
@@ -61,7 +62,7 @@ pub(super) fn grep(call: &mut Call<'_>) -> ToolResult {
             }
         };
         if matcher.steps.get() > STEPS_MAX {
-            return call.fail(2, &Exceeded::Steps.to_string());
+            return call.fail(2, Exceeded::Steps);
         }
         call.print(output);
         let has_enough = hits.len() >= hits_max
@@ -158,11 +159,11 @@ struct Matcher {
 
 impl Matcher {
     /// Compiles the patterns of `-e` and `-f`, or else removes and compiles the first operand.
-    fn new(call: &Call<'_>, operands: &mut Vec<&str>) -> Result<Self, String> {
+    fn new(call: &Call<'_>, operands: &mut Vec<&str>) -> Result<Self, Printout> {
         let args = call.options;
         let mut text: String = args.values('e').iter().map(|it| format!("{it}\n")).collect();
         for name in args.values('f') {
-            let file = call.read(name).map_err(|error| format!("{name}: {error}"))?;
+            let file = call.read(name).map_err(|error| wrap!(error, "{name}: {error}"))?;
             text.extend(lines(&file).flat_map(|line| [line, "\n"]));
         }
         if !args.has("e|f") {

@@ -18,7 +18,7 @@ pub(super) fn hexdump(call: &mut Call<'_>) -> ToolResult {
     let text: String = texts.iter().map(|(_, text)| text.as_str()).collect();
     // A byte takes five characters of output.
     if text.len() > BYTES_MAX / 5 {
-        return call.fail(1, &Exceeded::Bytes.to_string());
+        return call.fail(1, Exceeded::Bytes);
     }
     call.print(canonical(&from_text(&text), args.has('v')));
     Ok(i32::from(!all_read))

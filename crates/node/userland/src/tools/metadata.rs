@@ -8,7 +8,7 @@ use super::system::lookup_name;
 use super::{Args, Call, ToolResult};
 use crate::files::{Entry, FileKind, FsError, parent_dir, read_link, resolve_symlinks, walk};
 use orrery_api::{Str, Timestamp};
-use orrery_sim::{SharedSort, format_declined};
+use orrery_sim::{SharedSort, declined, wrap};
 
 /// The output options of `ls`.
 #[derive(Clone, Copy)]
@@ -259,7 +259,7 @@ pub(super) fn stat(call: &mut Call<'_>) -> ToolResult {
                 piece.split_at(piece.bytes().take_while(u8::is_ascii_digit).count());
             let Some(text) = rest.chars().next().and_then(|it| stat_field(call, it, name, &entry))
             else {
-                return call.fail(2, &format_declined!("%{rest:.1} is not simulated"));
+                return call.fail(2, declined!("%{rest:.1} is not simulated"));
             };
             let fill = if width.starts_with('0') { "0" } else { " " };
             call.print(pad(&text, width.parse::<u8>().unwrap_or(0).into(), fill) + &rest[1..]);
@@ -370,6 +370,6 @@ pub(super) fn fallocate(call: &mut Call<'_>) -> ToolResult {
     match call.world.write(&path, crate::files::FileKind::Bytes(size)) {
         Ok(()) => Ok(0),
         Err(FsError::NoSpace) => call.fail(1, "fallocate failed: No space left on device"),
-        Err(error) => call.fail(1, &format!("cannot open {name}: {}", error.message())),
+        Err(error) => call.fail(1, wrap!(error, "cannot open {name}: {error}")),
     }
 }

@@ -35,12 +35,12 @@ use super::shell::state::Shell;
 use super::{BYTES_MAX, Flavour, Stream, World};
 use orrery_api::Str;
 use orrery_sim::budget::Exceeded;
-use orrery_sim::declined;
+use orrery_sim::{Printout, wrap};
 
 /// Maximum number of lines in an input of a utility that keeps a record for each.
 const LINES_MAX: usize = 2_000_000;
 const TOO_MANY_LINES: FsError =
-    FsError::Limit(declined!("simulation limit exceeded: more than 2000000 lines"));
+    FsError::Limit("simulation limit exceeded: more than 2000000 lines");
 
 /// The error that a utility returns when it needs more stdin before it can print.
 pub(crate) struct NeedsInput;
@@ -66,7 +66,7 @@ pub(crate) struct Call<'a> {
     /// The stdin read so far and whether it has reached EOF; `None` until the utility requests it.
     pub input: Option<(&'a str, bool)>,
     /// The output so far, in order.
-    pub output: Vec<(Stream, String)>,
+    pub output: Vec<(Stream, Printout)>,
     /// Whether the utility exits without reading the rest of stdin.
     pub is_done_reading: bool,
     /// The commands that run when the utility has returned.
@@ -205,7 +205,7 @@ impl<'a> Call<'a> {
         }
         match self.output.last_mut() {
             Some((Stream::Out, last)) => last.push_str(&text),
-            _ => self.output.push((Stream::Out, text)),
+            _ => self.output.push((Stream::Out, text.into())),
         }
     }
 
@@ -216,21 +216,21 @@ impl<'a> Call<'a> {
 
     /// Returns whether the output exceeds [`BYTES_MAX`], which makes the utility fail.
     pub(crate) fn is_output_full(&self) -> bool {
-        self.output.iter().map(|(_, text)| text.len()).sum::<usize>() > BYTES_MAX
+        self.output.iter().map(|(_, text)| text.as_str().len()).sum::<usize>() > BYTES_MAX
     }
 
     /// Prints a line to stderr, prefixed with the program name.
-    pub(crate) fn print_error(&mut self, text: &str) {
-        self.output.push((Stream::Err, format!("{}: {text}\n", self.name)));
+    pub(crate) fn print_error(&mut self, text: impl Into<Printout>) {
+        self.output.push((Stream::Err, Printout::from(self.name) + ": " + text + "\n"));
     }
 
     /// Prints `PATH: ERROR` to stderr, prefixed with the program name.
     pub(crate) fn print_fs_error(&mut self, path: &str, error: FsError) {
-        self.print_error(&format!("{path}: {}", error.message()));
+        self.print_error(wrap!(error, "{path}: {error}"));
     }
 
     /// Prints an error and returns the exit code.
-    pub(crate) fn fail(&mut self, code: i32, text: &str) -> ToolResult {
+    pub(crate) fn fail(&mut self, code: i32, text: impl Into<Printout>) -> ToolResult {
         self.print_error(text);
         Ok(code)
     }
@@ -320,7 +320,7 @@ impl<'a> Call<'a> {
         let mut bytes = 0;
         for name in names {
             if bytes > BYTES_MAX {
-                self.print_error(&Exceeded::Bytes.to_string());
+                self.print_error(Exceeded::Bytes);
                 return Ok((Vec::new(), false));
             }
             let (label, text) = match *name {
@@ -334,18 +334,18 @@ impl<'a> Call<'a> {
                 }
                 Err(error) => {
                     all_read = false;
-                    let reason = error.message();
+                    let reason = error.printout();
                     let text = match (self.name, self.is_busybox()) {
                         ("cat" | "head" | "tail" | "wc" | "sort" | "nl", true) => {
-                            format!("can't open '{name}': {reason}")
+                            wrap!(reason, "can't open '{name}': {reason}")
                         }
                         ("head" | "tail", false) => {
-                            format!("cannot open '{name}' for reading: {reason}")
+                            wrap!(reason, "cannot open '{name}' for reading: {reason}")
                         }
-                        ("sort", false) => format!("cannot read: {name}: {reason}"),
-                        ("sed", false) => format!("can't read {name}: {reason}"),
-                        ("awk", false) => format!("cannot open {name} ({reason})"),
-                        _ => format!("{name}: {reason}"),
+                        ("sort", false) => wrap!(reason, "cannot read: {name}: {reason}"),
+                        ("sed", false) => wrap!(reason, "can't read {name}: {reason}"),
+                        ("awk", false) => wrap!(reason, "cannot open {name} ({reason})"),
+                        _ => wrap!(reason, "{name}: {reason}"),
                     };
                     self.print_error(&text);
                 }
@@ -367,6 +367,6 @@ mod tests {
 
     #[test]
     fn the_message_names_the_line_limit() {
-        assert!(TOO_MANY_LINES.message().contains(&format!(" {LINES_MAX} lines")));
+        assert!(TOO_MANY_LINES.printout().as_str().contains(&format!(" {LINES_MAX} lines")));
     }
 }

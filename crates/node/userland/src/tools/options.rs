@@ -6,8 +6,8 @@ use std::sync::LazyLock;
 
 use crate::getopt::{Args, FlagError, Flags, Style};
 use orrery_api::Str;
-use orrery_sim::decline;
 use orrery_sim::support::Table;
+use orrery_sim::wrap;
 
 const SUPPORT: &str = include_str!("tools.support");
 
@@ -117,11 +117,11 @@ pub(crate) fn parse<'a>(
         false => Ok(parsed),
     });
     parsed.map_err(|FlagError { message, code }| {
-        let reason = message.lines().next().unwrap_or_default();
+        let reason = message.as_str().lines().next().unwrap_or_default();
         let message = match is_busybox {
-            _ if decline::find(reason).is_some() => message,
-            true => format!("{reason}\nBusyBox v1.37.0 multi-call binary."),
-            false => format!("{message}\nTry '{name} --help' for more information."),
+            _ if message.is_declined() => message,
+            true => format!("{reason}\nBusyBox v1.37.0 multi-call binary.").into(),
+            false => wrap!(message, "{message}\nTry '{name} --help' for more information."),
         };
         FlagError { message, code }
     })
@@ -139,7 +139,7 @@ fn check_busybox(name: &str, args: &[&str], parsed: &Args<'_>) -> Result<(), Fla
                 .then(|| format!("{name}: invalid option -- '{}'", &flag[1..])),
         };
         if let Some(message) = message {
-            return Err(FlagError { message, code: 1 + i32::from(name == "grep") });
+            return Err(FlagError { message: message.into(), code: 1 + i32::from(name == "grep") });
         }
     }
     Ok(())

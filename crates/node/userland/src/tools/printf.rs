@@ -7,7 +7,7 @@ use super::{Call, ToolResult};
 use crate::shell::quote;
 use orrery_api::Str;
 use orrery_sim::budget::check_size;
-use orrery_sim::format_declined;
+use orrery_sim::{Printout, declined};
 
 /// The number of decimal places after which every `f64` has only zeros.
 const EXACT_PLACES: usize = 1074;
@@ -51,7 +51,7 @@ pub(crate) fn printf(call: &mut Call<'_>) -> ToolResult {
 }
 
 /// Formats values like `printf`, repeating the format until all are consumed.
-pub(crate) fn sprintf(format: &str, values: &[Str]) -> Result<String, String> {
+pub(crate) fn sprintf(format: &str, values: &[Str]) -> Result<String, Printout> {
     let (format, _) = unescape(format, true);
     let mut out = String::new();
     let mut left = values.iter().map(|it| Argument::from(it.as_str()));
@@ -70,7 +70,7 @@ pub(crate) fn sprintf(format: &str, values: &[Str]) -> Result<String, String> {
 pub(crate) fn format_once(
     format: &str,
     values: &mut dyn Iterator<Item = Argument>,
-) -> Result<String, String> {
+) -> Result<String, Printout> {
     let mut out = String::new();
     let mut rest = format;
     let mut next = || values.next().unwrap_or_else(|| "".into());
@@ -90,8 +90,8 @@ pub(crate) fn format_once(
     Ok(out + rest)
 }
 
-pub(crate) fn check_len(len: usize) -> Result<usize, String> {
-    check_size(len).map(|()| len).map_err(|limit| limit.to_string())
+pub(crate) fn check_len(len: usize) -> Result<usize, Printout> {
+    check_size(len).map(|()| len).map_err(|limit| limit.printout())
 }
 
 /// Pads `text` on the left to `width` characters. `format!` panics on widths beyond 65,535.
@@ -123,7 +123,7 @@ pub(crate) fn general(number: f64, precision: usize) -> String {
 }
 
 /// Formats one value for a conversion such as `%-5s` or `%.2f`.
-fn convert(spec: &str, kind: char, value: &Argument) -> Result<String, String> {
+fn convert(spec: &str, kind: char, value: &Argument) -> Result<String, Printout> {
     let parse_len = |digits: &str| match digits.bytes().all(|b| b.is_ascii_digit()) {
         true if !digits.is_empty() => check_len(digits.parse().unwrap_or(usize::MAX)),
         _ => Ok(0),
@@ -156,9 +156,9 @@ fn convert(spec: &str, kind: char, value: &Argument) -> Result<String, String> {
             format!("{digits}e{exponent:+03}")
         }
         'a' | 'A' | 'E' | 'G' | '(' | '\'' => {
-            return Err(format_declined!("%{kind} is not simulated"));
+            return Err(declined!("%{kind} is not simulated"));
         }
-        other => return Err(format!("%{other}: invalid directive")),
+        other => return Err(format!("%{other}: invalid directive").into()),
     };
     let is_number = !"sbqc".contains(kind);
     let has_plus = is_number && flags.contains('+') && !text.starts_with('-');

@@ -7,7 +7,7 @@ use super::printf::pad;
 use super::system::{MEMORY_KIB, group_name, user_name};
 use super::{Call, ToolResult};
 use crate::ProcessStatus;
-use orrery_sim::format_declined;
+use orrery_sim::declined;
 
 /// The name, header, and width in procps and BusyBox of each column. Text has a negative width, and
 /// a column that BusyBox lacks has 0.
@@ -56,7 +56,7 @@ pub(super) fn ps(call: &mut Call<'_>) -> ToolResult {
             Some(it) => {
                 columns.push((name, header.unwrap_or(it.1), if is_busybox { it.3 } else { it.2 }))
             }
-            None => return call.fail(2, &format_declined!("the column {name} is not simulated")),
+            None => return call.fail(2, declined!("the column {name} is not simulated")),
         }
     }
     let line = |cell: &dyn Fn(&str, &str) -> String, is_left_aligned: bool| {

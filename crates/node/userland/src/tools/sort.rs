@@ -6,7 +6,7 @@ use std::cmp::Ordering;
 
 use super::{Call, ToolResult, lines};
 use crate::files::FileKind;
-use orrery_sim::{SharedSort, declined};
+use orrery_sim::{SharedSort, declined, wrap};
 
 /// The flags that a key can override.
 const ORDERINGS: &str = "bfghnrV";
@@ -48,7 +48,7 @@ pub(super) fn sort(call: &mut Call<'_>) -> ToolResult {
         None => call.print(out),
         Some(name) => {
             if let Err(error) = call.world.write(&call.path(name), FileKind::Text(out.into())) {
-                return call.fail(2, &format!("open failed: {name}: {error}"));
+                return call.fail(2, wrap!(error, "open failed: {name}: {error}"));
             }
         }
     }

@@ -9,7 +9,7 @@ use crate::{Stream, glob, gzip};
 use orrery_api::Str;
 use orrery_api::bytes::{from_text, to_text};
 use orrery_sim::budget::check_size;
-use orrery_sim::declined;
+use orrery_sim::{Printout, declined, wrap};
 
 /// The archive block size in bytes.
 const BLOCK: usize = 512;
@@ -28,7 +28,9 @@ pub(super) fn tar(call: &mut Call<'_>) -> ToolResult {
             let text = match archive {
                 Some(path) => match call.read(&path) {
                     Ok(text) => text,
-                    Err(error) => return call.fail(2, &format!("can't open '{path}': {error}")),
+                    Err(error) => {
+                        return call.fail(2, wrap!(error, "can't open '{path}': {error}"));
+                    }
                 },
                 None => Str::from(call.stdin_to_eof()?),
             };
@@ -53,10 +55,10 @@ fn pack(call: &mut Call<'_>, args: &Args<'_>, cwd: &str, archive: Option<String>
     for name in &args.operands {
         let path = crate::files::absolute_path(cwd, name);
         let Ok(entry) = call.world.entry(&path) else {
-            let reason = FsError::NotFound.message();
+            let reason = FsError::NotFound.printout();
             call.print_error(&match call.is_busybox() {
-                true => format!("{name}: {reason}"),
-                false => format!("{name}: Cannot stat: {reason}"),
+                true => wrap!(reason, "{name}: {reason}"),
+                false => wrap!(reason, "{name}: Cannot stat: {reason}"),
             });
             code = if call.is_busybox() { 1 } else { 2 };
             continue;
@@ -85,7 +87,7 @@ fn pack(call: &mut Call<'_>, args: &Args<'_>, cwd: &str, archive: Option<String>
             };
             listed += &format!("{name}{}\n", if entry.is_dir() { "/" } else { "" });
             if let Err(reason) = append_member(&mut text, &name, &entry) {
-                return call.fail(2, &format!("{name}: {reason}"));
+                return call.fail(2, wrap!(reason, "{name}: {reason}"));
             }
         }
     }
@@ -94,13 +96,14 @@ fn pack(call: &mut Call<'_>, args: &Args<'_>, cwd: &str, archive: Option<String>
         text = to_text(&gzip::compress(&from_text(&text)));
     }
     if args.has('v') {
-        call.output.push((if archive.is_some() { Stream::Out } else { Stream::Err }, listed));
+        call.output
+            .push((if archive.is_some() { Stream::Out } else { Stream::Err }, listed.into()));
     }
     match archive {
         None => call.print(text),
         Some(path) => {
             if let Err(error) = call.world.write(&path, FileKind::Text(text.into())) {
-                return call.fail(2, &format!("can't open '{path}': {}", error.message()));
+                return call.fail(2, wrap!(error, "can't open '{path}': {error}"));
             }
         }
     }
@@ -115,10 +118,10 @@ fn is_excluded(args: &Args<'_>, name: &str) -> bool {
 }
 
 /// Appends a file or directory to an archive.
-fn append_member(text: &mut String, name: &str, entry: &Entry) -> Result<(), String> {
+fn append_member(text: &mut String, name: &str, entry: &Entry) -> Result<(), Printout> {
     let body = match &entry.kind {
         FileKind::Dir | FileKind::Link(_) => Str::default(),
-        kind => kind.read().map_err(FsError::message)?,
+        kind => kind.read().map_err(FsError::printout)?,
     };
     let is_dir = entry.is_dir();
     let len = from_text(&body).len();
@@ -150,7 +153,7 @@ fn append_member(text: &mut String, name: &str, entry: &Entry) -> Result<(), Str
     let checksum: u64 = before.bytes().chain(after.bytes()).map(u64::from).sum::<u64>() + 8 * 32;
     *text += &format!("{before}{checksum:06o}\0 {after}{body}");
     *text += &"\0".repeat(len.next_multiple_of(BLOCK) - len);
-    check_size(text.len()).map_err(|limit| limit.to_string())
+    check_size(text.len()).map_err(|limit| limit.printout())
 }
 
 /// Returns the text before the first NUL.
@@ -245,7 +248,7 @@ fn unpack(call: &mut Call<'_>, args: &Args<'_>, cwd: &str, bytes: &[u8]) -> Tool
             kind => call.world.write(&path, kind),
         };
         if let Err(error) = created {
-            call.print_error(&format!("can't open '{short}': {}", error.message()));
+            call.print_error(wrap!(error, "can't open '{short}': {error}"));
             code = 1;
             continue;
         }

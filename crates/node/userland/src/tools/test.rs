@@ -161,7 +161,10 @@ pub(super) fn expr(call: &mut Call<'_>) -> ToolResult {
             match crate::shell::arithmetic::evaluate(&text, &mut vars) {
                 Ok(value) => value.to_string(),
                 Err(_) if args.len() == 1 => args[0].to_owned(),
-                Err(reason) => return call.fail(2, reason.trim_start_matches("arithmetic ")),
+                Err(reason) => {
+                    return call
+                        .fail(2, reason.map(|it| it.trim_start_matches("arithmetic ").into()));
+                }
             }
         }
     };

@@ -4,7 +4,7 @@
 
 use super::{Call, ToolResult};
 use orrery_api::{Timestamp, parse_rfc3339};
-use orrery_sim::{Time, declined, format_declined};
+use orrery_sim::{Time, declined};
 
 const DAY: i64 = 86_400;
 const MONTHS: &str =
@@ -19,7 +19,7 @@ pub(super) fn date(call: &mut Call<'_>) -> ToolResult {
         Some(text) => match parse_date(text, now) {
             Some(time) => time,
             None if ["month", "year", "next", "last"].iter().any(|it| text.contains(it)) => {
-                return call.fail(2, &format_declined!("the date '{text}' is not simulated"));
+                return call.fail(2, declined!("the date '{text}' is not simulated"));
             }
             None => return call.fail(1, &format!("invalid date '{text}'")),
         },
@@ -42,7 +42,7 @@ pub(super) fn date(call: &mut Call<'_>) -> ToolResult {
     let nanos = if time == now { call.world.now().as_micros() % 1_000_000 * 1000 } else { 0 };
     match strftime(format, time, nanos) {
         Ok(text) => call.print(text + "\n"),
-        Err(letter) => return call.fail(2, &format_declined!("%{letter} is not simulated")),
+        Err(letter) => return call.fail(2, declined!("%{letter} is not simulated")),
     }
     Ok(0)
 }

@@ -8,8 +8,9 @@ use super::tree::{Arg, Operand};
 use super::{NIL, TemplateValue, functions};
 use crate::printers::printed_size;
 use orrery_api::Value;
+use orrery_sim::{Printout, wrap};
 
-type Result<T> = std::result::Result<T, String>;
+type Result<T> = std::result::Result<T, Printout>;
 
 impl<'a> ExecState<'a> {
     /// Calls the function `name`. A method's receiver is passed as its first argument.
@@ -53,7 +54,7 @@ impl<'a> ExecState<'a> {
         };
         let value = result.or_else(|reason| {
             self.location = call_site;
-            self.fail(format!("error calling {name}: {reason}"))
+            self.fail(wrap!(reason, "error calling {name}: {reason}"))
         })?;
         self.spend_steps(value.cost())?;
         if !is_builtin || name == "slice" || functions::builds_string(name) {

@@ -7,8 +7,9 @@ use super::tree::{Arg, CommandNode, Node, Operand, Pipeline};
 use super::{NIL, TemplateValue, format};
 use orrery_api::{Value, quote};
 use orrery_sim::budget::DEPTH_MAX;
+use orrery_sim::{Printout, wrap};
 
-type Result<T> = std::result::Result<T, String>;
+type Result<T> = std::result::Result<T, Printout>;
 
 /// Control flow after a node.
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -45,14 +46,17 @@ pub(super) struct ExecState<'a> {
 }
 
 impl<'a> ExecState<'a> {
-    pub(super) fn fail<T>(&self, reason: impl Display) -> Result<T> {
+    pub(super) fn fail<T>(&self, reason: impl Into<Printout>) -> Result<T> {
         let (at, context) = self.location;
         let before = &self.template.source[..at];
         let line = 1 + before.matches('\n').count();
         let byte = at - before.rfind('\n').map_or(0, |end| end + 1);
         let file = &self.template.file;
         let name = quote(self.name);
-        Err(format!("template: {file}:{line}:{byte}: executing {name} at <{context}>: {reason}"))
+        Err(wrap!(
+            reason,
+            "template: {file}:{line}:{byte}: executing {name} at <{context}>: {reason}"
+        ))
     }
 
     pub(super) fn spend_steps(&mut self, amount: usize) -> Result<()> {

@@ -5,7 +5,7 @@ use super::TemplateValue;
 use crate::printers::printed_size;
 use orrery_api::{Value, quote};
 use orrery_sim::budget::check_size;
-use orrery_sim::format_declined;
+use orrery_sim::{Printout, declined};
 
 /// Maximum width and precision of a verb.
 const WIDTH_MAX: usize = 1000;
@@ -61,7 +61,7 @@ struct Verb {
 }
 
 /// Formats the values according to `format`.
-pub(super) fn sprintf(format: &str, items: &[TemplateValue]) -> Result<String, String> {
+pub(super) fn sprintf(format: &str, items: &[TemplateValue]) -> Result<String, Printout> {
     let mut out = String::new();
     let mut next = 0;
     let mut rest = format;
@@ -72,9 +72,7 @@ pub(super) fn sprintf(format: &str, items: &[TemplateValue]) -> Result<String, S
         rest = after;
         let width = verb.width.max(verb.precision.unwrap_or(0));
         if width > WIDTH_MAX {
-            return Err(format_declined!(
-                "simulation limit exceeded: a width of more than {WIDTH_MAX}"
-            ));
+            return Err(declined!("simulation limit exceeded: a width of more than {WIDTH_MAX}"));
         }
         is_reordered |= verb.index.is_some();
         match verb.index {
@@ -100,7 +98,7 @@ pub(super) fn sprintf(format: &str, items: &[TemplateValue]) -> Result<String, S
                     _ => 1,
                 };
                 let bytes = members.saturating_mul(width).saturating_add(out.len());
-                check_size(bytes).map_err(|limit| limit.to_string())?;
+                check_size(bytes).map_err(|limit| limit.printout())?;
                 out += &match letter {
                     'T' => padded(item.go_type().to_owned(), verb),
                     _ => format_value(&item.value(), item.go_type(), verb),

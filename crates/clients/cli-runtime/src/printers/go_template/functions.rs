@@ -3,12 +3,13 @@
 use super::{TemplateValue, format};
 use orrery_api::bytes::{self, from_text, to_text};
 use orrery_api::{Value, base64};
+use orrery_sim::Printout;
 
 /// The functions of text/template, in the format of [`Library::functions`](super::Library).
 pub(super) const BUILTINS: &str = "and:aa* eq:aa* ge:aa gt:aa html:a* index:aa* js:a* le:aa len:a lt:aa \
     ne:aa not:a or:aa* print:a* printf:sa* println:a* slice:aa* urlquery:a*";
 
-type Result<T> = std::result::Result<T, String>;
+type Result<T> = std::result::Result<T, Printout>;
 
 /// Returns whether the function builds a string from its arguments.
 pub(super) fn builds_string(name: &str) -> bool {
@@ -43,10 +44,10 @@ pub(super) fn call(name: &str, args: &[TemplateValue]) -> Result<TemplateValue> 
             Ok(bytes) => text(to_text(&bytes)),
             Err(error) => {
                 let at = error.0;
-                Err(format!("base64 decode failed: illegal base64 data at input byte {at}"))
+                Err(format!("base64 decode failed: illegal base64 data at input byte {at}").into())
             }
         },
-        other => Err(format!("{other} is not a defined function")),
+        other => Err(format!("{other} is not a defined function").into()),
     }
 }
 
@@ -73,18 +74,19 @@ fn equal(first: &TemplateValue, rest: &[TemplateValue]) -> Result<bool> {
         let either_is_nil = a.is_null() || b.is_null();
         let to_text = |value: &Value| format::sprintf("%s", &[TemplateValue::Data(value.clone())]);
         if basic_kind(first) != basic_kind(other) && !either_is_nil {
-            return Err(incompatible(first, other));
+            return Err(incompatible(first, other).into());
         }
         if basic_kind(first).is_none() && !either_is_nil {
             let kind = first.go_type();
             let other_kind = other.go_type();
             return Err(match kind == other_kind {
-                true => format!("non-comparable type {}: {other_kind}", to_text(&b)?),
+                true => format!("non-comparable type {}: {other_kind}", to_text(&b)?).into(),
                 false => format!(
                     "non-comparable types {}: {kind}, {other_kind}: {}",
                     to_text(&a)?,
                     format::printable(other)
-                ),
+                )
+                .into(),
             });
         }
         if a == b {
@@ -97,7 +99,7 @@ fn equal(first: &TemplateValue, rest: &[TemplateValue]) -> Result<bool> {
 fn less(a: &TemplateValue, b: &TemplateValue) -> Result<bool> {
     const BAD: &str = "invalid type for comparison";
     if basic_kind(a).ok_or(BAD)? != basic_kind(b).ok_or(BAD)? {
-        return Err(incompatible(a, b));
+        return Err(incompatible(a, b).into());
     }
     match (a.value(), b.value()) {
         (Value::Int(a), Value::Int(b)) => Ok(a < b),
@@ -114,7 +116,7 @@ fn length(item: &TemplateValue) -> Result<TemplateValue> {
         Value::Map(fields) => fields.len(),
         Value::Null if *item != TemplateValue::Missing => return Err("len of nil pointer".into()),
         Value::Null => return Err("reflect: call of reflect.Value.Type on zero Value".into()),
-        _ => return Err(format!("len of type {}", item.go_type())),
+        _ => return Err(format!("len of type {}", item.go_type()).into()),
     };
     Ok(TemplateValue::Int(length as i64))
 }
@@ -125,9 +127,9 @@ pub(super) fn index_arg(index: &TemplateValue, length: usize) -> Result<usize> {
         Value::Int(at) => usize::try_from(at)
             .ok()
             .filter(|&at| at <= length)
-            .ok_or_else(|| format!("index out of range: {at}")),
+            .ok_or_else(|| format!("index out of range: {at}").into()),
         Value::Null => Err("cannot index slice/array with nil".into()),
-        _ => Err(format!("cannot index slice/array with type {}", index.go_type())),
+        _ => Err(format!("cannot index slice/array with type {}", index.go_type()).into()),
     }
 }
 
@@ -156,9 +158,12 @@ fn index(first: &TemplateValue, keys: &[TemplateValue]) -> Result<TemplateValue>
                     TemplateValue::Data(fields.get(&key).cloned().unwrap_or_default())
                 }
                 Value::Null => return Err("value is nil; should be of type string".into()),
-                _ => return Err(format!("value has type {}; should be string", key.go_type())),
+                _ => {
+                    let kind = key.go_type();
+                    return Err(format!("value has type {kind}; should be string").into());
+                }
             },
-            _ => return Err(format!("can't index item of type {}", found.go_type())),
+            _ => return Err(format!("can't index item of type {}", found.go_type()).into()),
         };
     }
     Ok(found)
@@ -169,19 +174,19 @@ fn slice(first: &TemplateValue, bounds: &[TemplateValue]) -> Result<TemplateValu
     let length = match &value {
         Value::Null => return Err("slice of untyped nil".into()),
         _ if bounds.len() > 3 => {
-            return Err(format!("too many slice indexes: {}", bounds.len()));
+            return Err(format!("too many slice indexes: {}", bounds.len()).into());
         }
         Value::Str(_) if bounds.len() == 3 => return Err("cannot 3-index slice a string".into()),
         Value::Str(text) => bytes::len(text),
         Value::List(items) => items.len(),
-        _ => return Err(format!("can't slice item of type {}", first.go_type())),
+        _ => return Err(format!("can't slice item of type {}", first.go_type()).into()),
     };
     let mut ends = [0, length, length];
     for (end, bound) in ends.iter_mut().zip(bounds) {
         *end = index_arg(bound, length)?;
     }
     if let Some(pair) = ends.windows(2).find(|pair| pair[0] > pair[1]) {
-        return Err(format!("invalid slice index: {} > {}", pair[0], pair[1]));
+        return Err(format!("invalid slice index: {} > {}", pair[0], pair[1]).into());
     }
     Ok(TemplateValue::Data(match &value {
         Value::List(items) => items[ends[0]..ends[1]].to_vec().into(),

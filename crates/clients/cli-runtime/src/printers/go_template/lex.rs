@@ -2,6 +2,7 @@
 
 use crate::printers::code_point;
 use orrery_api::quote;
+use orrery_sim::Printout;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum TokenKind {
@@ -76,9 +77,9 @@ const KEYWORDS: [&str; 12] = [
 
 /// Tokenizes `source`. The last token is `Eof` or `Error`; the string is the error message, or
 /// empty.
-pub(super) fn tokens(source: &str) -> (Vec<Token<'_>>, String) {
+pub(super) fn tokens(source: &str) -> (Vec<Token<'_>>, Printout) {
     let mut lexer = Lexer { source, at: 0, paren_depth: 0, tokens: Vec::new() };
-    let Err(error) = lexer.run() else { return (lexer.tokens, String::new()) };
+    let Err(error) = lexer.run() else { return (lexer.tokens, Printout::default()) };
     lexer.push(TokenKind::Error, 0);
     (lexer.tokens, error)
 }
@@ -92,7 +93,7 @@ struct Lexer<'a> {
     tokens: Vec<Token<'a>>,
 }
 
-type LexResult = Result<(), String>;
+type LexResult = Result<(), Printout>;
 
 impl<'a> Lexer<'a> {
     fn rest(&self) -> &'a str {
@@ -210,7 +211,7 @@ impl<'a> Lexer<'a> {
             '.' | '+' | '-' | '0'..='9' => self.number()?,
             c if is_letter(c) => self.name(TokenKind::Identifier, 0)?,
             ' '..='~' => self.push(TokenKind::Char, 1),
-            c => return Err(format!("unrecognized character in action: {}", code_point(c))),
+            c => return Err(format!("unrecognized character in action: {}", code_point(c)).into()),
         }
         Ok(())
     }
@@ -245,7 +246,7 @@ impl<'a> Lexer<'a> {
         let length = rest[prefix..].find(|c| !is_letter(c)).map_or(rest.len(), |at| at + prefix);
         let ends = |c: char| is_space(c) || ".,|:)(}".contains(c);
         if let Some(c) = rest[length..].chars().next().filter(|c| !ends(*c)) {
-            return Err(format!("bad character {}", code_point(c)));
+            return Err(format!("bad character {}", code_point(c)).into());
         }
         let identifier = &rest[..length];
         let kind = match identifier {

@@ -17,6 +17,7 @@ mod value;
 
 use orrery_api::patch::printed;
 use orrery_api::{Value, quote};
+use orrery_sim::{Printout, wrap};
 
 pub use format::printed as go_printed;
 pub use runtime::{Library, Runtime};
@@ -47,7 +48,7 @@ impl Library for Kubectl {
         _: &mut Runtime,
         name: &str,
         args: &[TemplateValue],
-    ) -> Result<TemplateValue, String> {
+    ) -> Result<TemplateValue, Printout> {
         functions::call(name, args)
     }
 }
@@ -57,7 +58,7 @@ impl Library for Kubectl {
 pub struct ExecError {
     /// The output so far, followed by debugging information.
     pub printed: String,
-    pub message: String,
+    pub message: Printout,
 }
 
 impl GoTemplate {
@@ -66,11 +67,11 @@ impl GoTemplate {
     /// # Errors
     ///
     /// Returns kubectl's message for a syntax error.
-    pub fn parse(source: &str) -> Result<Self, String> {
+    pub fn parse(source: &str) -> Result<Self, Printout> {
         let mut runtime = Runtime::new(&Kubectl);
-        runtime
-            .parse(ROOT, source)
-            .map_err(|reason| format!("error parsing template {source}, template: {reason}"))?;
+        runtime.parse(ROOT, source).map_err(|reason| {
+            wrap!(reason, "error parsing template {source}, template: {reason}")
+        })?;
         Ok(Self { source: source.to_owned(), runtime })
     }
 
@@ -93,12 +94,13 @@ impl GoTemplate {
         let source = &self.source;
         let raw = value.to_json();
         let object = printed(value);
+        let words = reason.as_str();
         out += &format!(
-            "Error executing template: {reason}. Printing more information for debugging the \
+            "Error executing template: {words}. Printing more information for debugging the \
              template:\n\ttemplate was:\n\t\t{source}\n\traw data was:\n\t\t{raw}\n\tobject given \
              to template engine was:\n\t\t{object}\n\n"
         );
-        let message = format!("error executing template {}: {reason}", quote(source));
+        let message = wrap!(reason, "error executing template {}: {reason}", quote(source));
         Err(ExecError { printed: out, message })
     }
 }

@@ -5,10 +5,10 @@ use super::runtime::Runtime;
 use super::tree::{Arg, CommandNode, Node, Operand, Pipeline, TemplateCall};
 use orrery_api::bytes::{canonical, to_text};
 use orrery_api::{Value, quote};
-use orrery_sim::VecMap;
 use orrery_sim::budget::check_depth;
+use orrery_sim::{Printout, VecMap, wrap};
 
-type Result<T> = std::result::Result<T, String>;
+type Result<T> = std::result::Result<T, Printout>;
 type Defined = VecMap<String, Vec<Node>>;
 
 /// Parses a template and the templates it defines. Errors include the line number.
@@ -27,7 +27,7 @@ pub(super) fn template(source: &str, runtime: &Runtime) -> Result<(Vec<Node>, De
         let last = parser.tokens[parser.next.saturating_sub(1)];
         let reason = if last.kind == TokenKind::Error { &lex_error } else { &reason };
         let line = 1 + source[..last.at].matches('\n').count();
-        format!("{line}: {reason}")
+        wrap!(reason, "{line}: {reason}")
     })?;
     Ok((nodes, parser.defined))
 }
@@ -83,7 +83,7 @@ impl<'a> Parser<'a> {
 
     fn expect(&mut self, kind: TokenKind, context: &str) -> Result<Token<'a>> {
         let token = self.take_non_space();
-        if token.kind == kind { Ok(token) } else { Err(unexpected(token, context)) }
+        if token.kind == kind { Ok(token) } else { Err(unexpected(token, context).into()) }
     }
 
     fn root(&mut self) -> Result<Vec<Node>> {
@@ -117,14 +117,14 @@ impl<'a> Parser<'a> {
         let range_depth = std::mem::take(&mut self.range_depth);
         let (nodes, end) = self.list()?;
         if end != Terminator::End {
-            return Err(format!("unexpected {{{{else}}}} in {context}"));
+            return Err(format!("unexpected {{{{else}}}} in {context}").into());
         }
         (self.variables, self.range_depth) = (outer, range_depth);
         match self.defined.get(&name) {
             Some(existing) if !is_blank(existing) => {
                 if !is_blank(&nodes) {
                     let name = quote(&name);
-                    return Err(format!("template: multiple definition of template {name}"));
+                    return Err(format!("template: multiple definition of template {name}").into());
                 }
             }
             _ => _ = self.defined.insert(name, nodes),
@@ -134,7 +134,7 @@ impl<'a> Parser<'a> {
 
     fn list(&mut self) -> Result<(Vec<Node>, Terminator)> {
         self.depth += 1;
-        check_depth(self.depth).map_err(|limit| limit.to_string())?;
+        check_depth(self.depth).map_err(|limit| limit.printout())?;
         let mut nodes = Vec::new();
         while self.peek().kind != TokenKind::Eof {
             match self.node()? {
@@ -155,7 +155,7 @@ impl<'a> Parser<'a> {
         match token.kind {
             TokenKind::Text => return Ok(Ok(Node::Text(token.text.to_owned()))),
             TokenKind::LeftDelim => self.skip_space(),
-            _ => return Err(unexpected(token, "input")),
+            _ => return Err(unexpected(token, "input").into()),
         }
         let first = self.peek();
         let control = if first.kind == TokenKind::Keyword { first.text } else { "" };
@@ -178,7 +178,7 @@ impl<'a> Parser<'a> {
             "break" | "continue" => {
                 self.expect(TokenKind::RightDelim, &format!("{{{{{control}}}}}"))?;
                 if self.range_depth == 0 {
-                    return Err(format!("{{{{{control}}}}} outside {{{{range}}}}"));
+                    return Err(format!("{{{{{control}}}}} outside {{{{range}}}}").into());
                 }
                 if control == "break" { Node::Break } else { Node::Continue }
             }
@@ -247,19 +247,19 @@ impl<'a> Parser<'a> {
             };
             if !starts_command {
                 self.take();
-                return Err(unexpected(token, context));
+                return Err(unexpected(token, context).into());
             }
             found.commands.push(self.command()?);
         }
         self.take();
         if found.commands.is_empty() {
-            return Err(format!("missing value for {context}"));
+            return Err(format!("missing value for {context}").into());
         }
         let is_executable = |command: &CommandNode| {
             !matches!(command.args[0].operand, Operand::Dot | Operand::Nil | Operand::Literal(..))
         };
         match found.commands.iter().skip(1).position(|command| !is_executable(command)) {
-            Some(at) => Err(format!("non executable command in pipeline stage {}", at + 2)),
+            Some(at) => Err(format!("non executable command in pipeline stage {}", at + 2).into()),
             None => Ok(found),
         }
     }
@@ -283,7 +283,7 @@ impl<'a> Parser<'a> {
                 return Ok(());
             }
             if context != "range" || found.variables.len() > 1 {
-                return Err(format!("too many declarations in {context}"));
+                return Err(format!("too many declarations in {context}").into());
             }
             if !matches!(
                 self.peek().kind,
@@ -309,7 +309,7 @@ impl<'a> Parser<'a> {
                 TokenKind::Pipe => self.next += 1,
                 _ => {
                     self.take();
-                    return Err(unexpected(token, "operand"));
+                    return Err(unexpected(token, "operand").into());
                 }
             }
             let is_empty = command.args.is_empty();
@@ -336,7 +336,7 @@ impl<'a> Parser<'a> {
             Operand::Parenthesized(_) | Operand::Function(_) => {
                 arg = Arg { at, operand: Operand::Chain(Box::new(arg), path) };
             }
-            _ => return Err(format!("unexpected . after term {}", quote(&arg.to_string()))),
+            _ => return Err(format!("unexpected . after term {}", quote(&arg.to_string())).into()),
         }
         Ok(Some(arg))
     }
@@ -351,7 +351,7 @@ impl<'a> Parser<'a> {
             }
             TokenKind::Identifier => {
                 self.take();
-                return Err(format!("function {} not defined", quote(text)));
+                return Err(format!("function {} not defined", quote(text)).into());
             }
             TokenKind::Keyword if text == "." => Operand::Dot,
             TokenKind::Keyword if text == "nil" => Operand::Nil,
@@ -360,7 +360,7 @@ impl<'a> Parser<'a> {
             }
             TokenKind::Variable => {
                 self.take();
-                return Err(format!("undefined variable {}", quote(text)));
+                return Err(format!("undefined variable {}", quote(text)).into());
             }
             TokenKind::Field => Operand::Fields(vec![text[1..].to_owned()]),
             TokenKind::Bool => literal((text == "true").into()),
@@ -369,7 +369,7 @@ impl<'a> Parser<'a> {
             TokenKind::LeftParen => {
                 self.take();
                 self.depth += 1;
-                check_depth(self.depth).map_err(|limit| limit.to_string())?;
+                check_depth(self.depth).map_err(|limit| limit.printout())?;
                 let inner = self.pipeline("parenthesized pipeline", TokenKind::RightParen)?;
                 self.depth -= 1;
                 return Ok(Some(Arg { at: inner.at, operand: Operand::Parenthesized(inner) }));
@@ -392,13 +392,13 @@ fn unexpected(token: Token<'_>, context: &str) -> String {
 
 /// Parses a number or character constant. Models strconv.ParseInt and ParseFloat.
 fn number(text: &str) -> Result<Value> {
-    let bad = || format!("bad number syntax: {}", quote(text));
+    let bad = || format!("bad number syntax: {}", quote(text)).into();
     if text.starts_with('\'') {
         let inner = unquote(text)?;
         let mut chars = inner.chars();
         return match (chars.next(), chars.next()) {
             (Some(c), None) => Ok(Value::Int(i64::from(u32::from(c)))),
-            _ => Err(format!("malformed character constant: {text}")),
+            _ => Err(format!("malformed character constant: {text}").into()),
         };
     }
     let (sign, digits) = match text.strip_prefix('-') {

@@ -10,7 +10,7 @@ use super::tree::Node;
 use super::{NIL, TemplateValue, eval, functions, parse};
 use orrery_api::{Fields, Str, Value, quote};
 use orrery_sim::budget::{Budget, Exceeded};
-use orrery_sim::{VecMap, VecSet};
+use orrery_sim::{Printout, VecMap, VecSet, wrap};
 
 /// The bytes charged for a map, a list or one of their members.
 const MEMBER_BYTES: usize = 32;
@@ -28,7 +28,7 @@ pub trait Library {
         runtime: &mut Runtime,
         name: &str,
         args: &[TemplateValue],
-    ) -> Result<TemplateValue, String>;
+    ) -> Result<TemplateValue, Printout>;
 }
 
 /// A template and the file that defines it.
@@ -79,9 +79,9 @@ impl Runtime {
     }
 
     /// Adds the template `file` and those that it defines. An error starts with `FILE:LINE`.
-    pub fn parse(&mut self, file: &str, source: &str) -> Result<(), String> {
+    pub fn parse(&mut self, file: &str, source: &str) -> Result<(), Printout> {
         let (nodes, defined) =
-            parse::template(source, self).map_err(|reason| format!("{file}:{reason}"))?;
+            parse::template(source, self).map_err(|reason| wrap!(reason, "{file}:{reason}"))?;
         let file = Str::from(file);
         let source = Str::from(source);
         let named = |nodes| Arc::new(Named { file: file.clone(), source: source.clone(), nodes });
@@ -100,10 +100,10 @@ impl Runtime {
         library: &mut dyn Library,
         name: &str,
         dot: &TemplateValue,
-    ) -> (String, Result<(), String>) {
+    ) -> (String, Result<(), Printout>) {
         match self.template(name) {
             Some(template) => eval::run((name, &template), self, library, dot),
-            None => (String::new(), Err(format!("template: no template {}", quote(name)))),
+            None => (String::new(), Err(format!("template: no template {}", quote(name)).into())),
         }
     }
 

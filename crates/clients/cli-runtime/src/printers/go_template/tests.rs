@@ -14,7 +14,9 @@ fn check(template: &str, expected: Result<&str, &str>) {
         .and_then(|template| template.print(&value).map_err(|failure| failure.message));
     match expected {
         Ok(text) => assert_eq!(found.as_deref(), Ok(text), "{template}"),
-        Err(part) => assert!(found.as_ref().unwrap_err().contains(part), "{template}: {found:?}"),
+        Err(part) => {
+            assert!(found.as_ref().unwrap_err().as_str().contains(part), "{template}: {found:?}")
+        }
     }
 }
 
@@ -126,7 +128,7 @@ fn missing_key_is_an_error_in_strict_mode() {
     let template = GoTemplate::parse("{{.kind}} {{.none}}").unwrap().strict(true);
     let failure = template.print(&value).unwrap_err();
     assert!(failure.printed.starts_with("List Error executing template: "), "{failure:?}");
-    assert!(failure.message.ends_with("map has no entry for key \"none\""), "{failure:?}");
+    assert!(failure.message.as_str().ends_with("map has no entry for key \"none\""), "{failure:?}");
 }
 
 #[test]

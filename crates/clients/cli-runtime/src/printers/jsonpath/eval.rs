@@ -3,9 +3,10 @@
 use super::{Filter, Node, Slice};
 use crate::printers::printed_size;
 use orrery_api::{Value, patch};
+use orrery_sim::Printout;
 use orrery_sim::budget::{Budget, check_depth};
 
-type Result<T> = std::result::Result<T, String>;
+type Result<T> = std::result::Result<T, Printout>;
 type Values = Vec<Value>;
 
 /// Evaluates `nodes` against `value` and returns one group of results per evaluated node. A missing
@@ -22,7 +23,7 @@ pub(super) fn find(nodes: &[Node], value: &Value, is_strict: bool) -> Result<Vec
     };
     let groups = evaluator.find(0, value.clone())?;
     for value in groups.iter().flatten() {
-        evaluator.budget.allocate(printed_size(value)).map_err(|limit| limit.to_string())?;
+        evaluator.budget.allocate(printed_size(value)).map_err(|limit| limit.printout())?;
     }
     Ok(groups)
 }
@@ -57,7 +58,7 @@ impl Evaluator<'_> {
             if self.ranges_begun > 0 {
                 self.ranges_begun -= 1;
                 self.depth += 1;
-                check_depth(self.depth).map_err(|limit| limit.to_string())?;
+                check_depth(self.depth).map_err(|limit| limit.printout())?;
                 let is_empty = found.is_empty();
                 for value in found {
                     all.extend(self.find(at + 1, value)?);
@@ -92,7 +93,7 @@ impl Evaluator<'_> {
             Node::Field(name) => {
                 let found: Values = input.iter().filter_map(|value| field(value, name)).collect();
                 if self.is_strict && found.is_empty() && !input.is_empty() {
-                    return Err(format!("{name} is not found"));
+                    return Err(format!("{name} is not found").into());
                 }
                 found
             }
@@ -114,7 +115,7 @@ impl Evaluator<'_> {
     }
 
     fn spend_steps(&mut self, amount: usize) -> Result<()> {
-        self.budget.step(amount as u64).map_err(|limit| limit.to_string())
+        self.budget.step(amount as u64).map_err(|limit| limit.printout())
     }
 
     fn path(&mut self, input: &[Value], nodes: &[Node]) -> Result<Values> {
@@ -137,7 +138,7 @@ impl Evaluator<'_> {
                 Ok(Vec::new())
             }
             "end" => Err("not in range, nothing to end".into()),
-            other => Err(format!("unrecognized identifier {other}")),
+            other => Err(format!("unrecognized identifier {other}").into()),
         }
     }
 
@@ -159,7 +160,7 @@ impl Evaluator<'_> {
         for list in input {
             let Value::List(items) = list else {
                 let text = patch::printed(list);
-                return Err(format!("{text} is not array or slice and cannot be filtered"));
+                return Err(format!("{text} is not array or slice and cannot be filtered").into());
             };
             for item in items.iter() {
                 if self.matches_filter(item, filter)? {
@@ -207,7 +208,7 @@ fn items(input: &[Value], slice: Slice) -> Result<Values> {
         match value {
             Value::Null => {}
             Value::List(items) => found.extend(slice_items(items, slice)?),
-            other => return Err(format!("{} is not array or slice", go_type(other))),
+            other => return Err(format!("{} is not array or slice", go_type(other)).into()),
         }
     }
     Ok(found)
@@ -225,13 +226,13 @@ fn slice_items(items: &[Value], slice: Slice) -> Result<Values> {
     let out_of_bounds =
         |index: i64| format!("array index out of bounds: index {index}, length {len}");
     if !(0..len).contains(&from) {
-        return Err(out_of_bounds(from));
+        return Err(out_of_bounds(from).into());
     }
     if !(0..=len).contains(&to) {
-        return Err(out_of_bounds(to - 1));
+        return Err(out_of_bounds(to - 1).into());
     }
     if from > to {
-        return Err(format!("starting index {from} is greater than ending index {to}"));
+        return Err(format!("starting index {from} is greater than ending index {to}").into());
     }
     let step = usize::try_from(slice.step.unwrap_or(1)).ok().filter(|&step| step > 0);
     let step = step.ok_or("step must be > 0")?;
@@ -262,7 +263,7 @@ fn compare(left: &Value, operator: &str, right: &Value) -> Result<bool> {
         "<=" => matches!(order, Some(Ordering::Less | Ordering::Equal)),
         ">" => order == Some(Ordering::Greater),
         ">=" => matches!(order, Some(Ordering::Greater | Ordering::Equal)),
-        other => return Err(format!("unrecognized filter operator {other}")),
+        other => return Err(format!("unrecognized filter operator {other}").into()),
     })
 }
 

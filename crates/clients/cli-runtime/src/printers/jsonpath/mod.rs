@@ -8,6 +8,7 @@ mod eval;
 mod parse;
 
 use orrery_api::{Value, patch, quote};
+use orrery_sim::{Printout, wrap};
 
 /// A parsed JSONPath template.
 #[derive(Clone, PartialEq, Debug)]
@@ -64,7 +65,7 @@ struct Filter {
 
 impl JsonPathTemplate {
     /// Parses a template.
-    pub fn parse(text: &str) -> Result<Self, String> {
+    pub fn parse(text: &str) -> Result<Self, Printout> {
         Ok(Self { text: text.to_owned(), nodes: parse::template(text, 0)?, is_strict: false })
     }
 
@@ -75,33 +76,35 @@ impl JsonPathTemplate {
     }
 
     /// Evaluates the template against `value` and returns one group of results per evaluated node.
-    pub fn find(&self, value: &Value) -> Result<Vec<Vec<Value>>, String> {
+    pub fn find(&self, value: &Value) -> Result<Vec<Vec<Value>>, Printout> {
         eval::find(&self.nodes, value, self.is_strict)
     }
 
     /// Returns the `-o jsonpath` output for `value`.
-    pub fn print(&self, value: &Value) -> Result<String, String> {
-        let groups = self.find(value).map_err(|error| self.error_message(&error, value))?;
+    pub fn print(&self, value: &Value) -> Result<String, Printout> {
+        let groups = self.find(value).map_err(|error| self.error_message(error, value))?;
         let group = |group: &Vec<Value>| group.iter().map(to_text).collect::<Vec<_>>().join(" ");
         Ok(groups.iter().map(group).collect())
     }
 
     /// Returns the `-o jsonpath-as-json` output for `value`.
-    pub fn print_json(&self, value: &Value) -> Result<String, String> {
-        let groups = self.find(value).map_err(|error| self.error_message(&error, value))?;
+    pub fn print_json(&self, value: &Value) -> Result<String, Printout> {
+        let groups = self.find(value).map_err(|error| self.error_message(error, value))?;
         let found: Value = groups.into_iter().flatten().collect();
         Ok(found.to_json_pretty() + "\n")
     }
 
-    fn error_message(&self, error: &str, value: &Value) -> String {
+    fn error_message(&self, error: Printout, value: &Value) -> Printout {
         let template = &self.text;
         let object = go_syntax(value);
-        format!(
+        wrap!(
+            error,
             "error executing jsonpath {}: Error executing template: {error}. Printing more \
              information for debugging the template:\n\ttemplate was:\n\t\t{template}\n\tobject \
              given to jsonpath engine was:\n\t\t{object}\n\n",
             quote(template),
         )
+        .into()
     }
 }
 

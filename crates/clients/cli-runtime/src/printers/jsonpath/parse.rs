@@ -3,13 +3,14 @@
 use super::{Filter, Node, Slice};
 use crate::printers::code_point;
 use orrery_api::Value;
+use orrery_sim::Printout;
 use orrery_sim::budget::check_depth;
 
-type Result<T> = std::result::Result<T, String>;
+type Result<T> = std::result::Result<T, Printout>;
 
 /// Parses a template.
 pub(super) fn template(text: &str, depth: usize) -> Result<Vec<Node>> {
-    check_depth(depth).map_err(|limit| limit.to_string())?;
+    check_depth(depth).map_err(|limit| limit.printout())?;
     let mut nodes = Vec::new();
     let mut rest = text;
     while let Some(at) = rest.find('{') {
@@ -73,7 +74,11 @@ impl<'a> ActionParser<'a> {
                 }
                 '+' | '-' | '0'..='9' => self.number()?,
                 c if is_alphanumeric(c) => self.identifier(),
-                c => return Err(format!("unrecognized character in action: {}", code_point(c))),
+                c => {
+                    return Err(
+                        format!("unrecognized character in action: {}", code_point(c)).into()
+                    );
+                }
             }
         }
     }
@@ -149,7 +154,11 @@ impl<'a> ActionParser<'a> {
                     Some('r') => '\r',
                     Some('0') => '\0',
                     Some(c @ ('\\' | '"' | '\'')) => c,
-                    _ => return Err(format!("unquote string {} error invalid syntax", self.rest)),
+                    _ => {
+                        return Err(
+                            format!("unquote string {} error invalid syntax", self.rest).into()
+                        );
+                    }
                 }),
                 Some((_, c)) => text.push(c),
             }
@@ -230,7 +239,7 @@ fn slice(text: &str) -> Result<Slice> {
     let is_number =
         |part: &&str| part.strip_prefix('-').unwrap_or(part).bytes().all(|b| b.is_ascii_digit());
     if parts.len() > 3 || !parts.iter().all(is_number) {
-        return Err(format!("invalid array index {text}"));
+        return Err(format!("invalid array index {text}").into());
     }
     let number = |at: usize| match parts.get(at).copied() {
         None | Some("") => Ok(None),

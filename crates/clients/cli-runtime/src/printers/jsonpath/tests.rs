@@ -28,9 +28,9 @@ fn check(template: &str, expected: &str) {
 fn check_error(template: &str, expected: &str) {
     let error =
         JsonPathTemplate::parse(template).and_then(|template| template.print(&list())).unwrap_err();
-    let error = error.split(". Printing more").next().unwrap_or_default();
+    let error = error.as_str().split(". Printing more").next().unwrap_or_default();
     let error = error.split_once("Error executing template: ").map_or(error, |(_, error)| error);
-    assert_eq!(orrery_sim::decline::unmarked(error), expected, "{template}");
+    assert_eq!(error, expected, "{template}");
 }
 
 #[test]
@@ -137,5 +137,6 @@ fn errors_show_the_object() {
          bounds: index 9, length 3. Printing more information for debugging the template:\n\t\
          template was:\n\t\t{.a[9]}\n\tobject given to jsonpath engine was:\n\t\t\
          map[string]interface {}{\"a\":[]interface {}{1, \"x\", interface {}(nil)}}\n\n"
+            .into()
     );
 }

@@ -8,7 +8,7 @@
 
 use orrery_api::Resource;
 use orrery_machines::tools::ToolResult;
-use orrery_sim::format_declined;
+use orrery_sim::declined;
 use orrery_userland::getopt::Args;
 
 use super::{exiting, table};
@@ -134,9 +134,8 @@ impl Cluster {
         let primary = self.topology.name(self.running_primary()?);
         let find = |name: &str| {
             let known = Addon::ALL.map(Addon::name).join(", ");
-            let text = format_declined!(
-                "minikube: the addon {name} is not simulated\nOrrery has: {known}\n"
-            );
+            let text =
+                declined!("minikube: the addon {name} is not simulated\nOrrery has: {known}\n");
             Addon::named(name).ok_or_else(|| ToolResult::failed(2, text))
         };
         match args.operands[..] {

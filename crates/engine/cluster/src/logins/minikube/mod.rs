@@ -144,7 +144,7 @@ impl Cluster {
             }
             text += if master.is_some() { "kubeconfig: Configured\n\n" } else { "\n" };
         }
-        Ok(HostResult::Done(vec![(Stream::Out, text)], code))
+        Ok(HostResult::Done(vec![(Stream::Out, text.into())], code))
     }
 }
 
@@ -166,7 +166,7 @@ fn docker_env(args: &Args<'_>) -> HostResult {
     let notice = "* Orrery has no Docker daemon. Once this shell evaluates the output, docker \
         build gives the nodes the name of its image\n";
     let code = format!("export {ON_NODES}={DEFAULT_PROFILE};\n");
-    HostResult::Done(vec![(Stream::Err, notice.into()), (Stream::Out, code)], 0)
+    HostResult::Done(vec![(Stream::Err, notice.into()), (Stream::Out, code.into())], 0)
 }
 
 fn exiting(code: i32, reason: &str) -> ToolResult {

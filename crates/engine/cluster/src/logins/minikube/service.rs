@@ -3,7 +3,7 @@
 use orrery_api::labels::Selector;
 use orrery_api::{Codec, Object, Resource, StrMap, Value};
 use orrery_machines::tools::ToolResult;
-use orrery_sim::format_declined;
+use orrery_sim::declined;
 use orrery_userland::getopt::Args;
 
 use super::{exiting, is_on, table};
@@ -32,7 +32,7 @@ impl Cluster {
             let name = service.name();
             return Err(ToolResult::failed(
                 2,
-                format_declined!(
+                declined!(
                     "* service {namespace}/{name} has no node port\n\
                  A tunnel to it is not simulated. Use: \
                  kubectl port-forward -n {namespace} service/{name} LOCAL_PORT:PORT\n"

@@ -6,7 +6,7 @@ use crate::traffic::{DataPlane, View};
 use orrery_api::{Key, Resource, Str, parse_duration, quote};
 use orrery_app::ObjectRef;
 use orrery_sim::support::Table;
-use orrery_sim::{Duration, HostId, declined, format_declined};
+use orrery_sim::{Duration, HostId, Printout, declined, wrap};
 use orrery_terminal::HostResult;
 use orrery_userland::Stream;
 use orrery_userland::getopt::{self, Args, Flags};
@@ -32,10 +32,10 @@ It exists only in the simulation.
 ";
 
 /// Parses the flags of a subcommand.
-fn flags<'a>(subcommand: &str, args: &[&'a str]) -> Result<Args<'a>, String> {
+fn flags<'a>(subcommand: &str, args: &[&'a str]) -> Result<Args<'a>, Printout> {
     let tables = [Table::of(include_str!("traffic.support"), subcommand)];
     let parsed = Flags::new("traffic", &tables, getopt::Style::Pflag).parse(args);
-    parsed.map_err(|error| error.message.trim_start_matches("traffic: ").to_owned())
+    parsed.map_err(|error| error.message.map(|it| it.trim_start_matches("traffic: ").to_owned()))
 }
 
 /// Returns the value of a flag that counts something, from 1 to `max`.
@@ -159,45 +159,46 @@ impl DataPlane<'_> {
                 flags("traffic start", rest).and_then(|it| self.start_traffic(&it))
             }
             ["stop"] => Ok(self.stop_traffic()),
-            ["stop", ..] => Err("stop takes no arguments".to_owned()),
+            ["stop", ..] => Err("stop takes no arguments".into()),
             ["report", rest @ ..] => {
-                flags("traffic report", rest).and_then(|it| self.view().traffic_report(&it))
+                flags("traffic report", rest).and_then(|it| Ok(self.view().traffic_report(&it)?))
             }
             ["calls", rest @ ..] => {
                 flags("traffic calls", rest).and_then(|it| self.traffic_calls(&it))
             }
             [other, ..] => {
-                Err(format!("unknown command {}; use start, stop, report or calls", quote(other)))
+                Err(format!("unknown command {}; use start, stop, report or calls", quote(other))
+                    .into())
             }
         };
         match result {
-            Ok(text) => HostResult::Done(vec![(Stream::Out, text)], 0),
-            Err(reason) => HostResult::Done(vec![(Stream::Err, format!("traffic: {reason}\n"))], 1),
+            Ok(text) => HostResult::Done(vec![(Stream::Out, text.into())], 0),
+            Err(reason) => {
+                HostResult::Done(vec![(Stream::Err, wrap!(reason, "traffic: {reason}\n"))], 1)
+            }
         }
     }
 
-    fn check_has_kubelets(&self) -> Result<(), String> {
+    fn check_has_kubelets(&self) -> Result<(), Printout> {
         match self.config.style {
-            Style::Bare => {
-                Err(declined!("requests are not simulated on stand-in kubelets").to_owned())
-            }
+            Style::Bare => Err(declined!("requests are not simulated on stand-in kubelets")),
             _ => Ok(()),
         }
     }
 
-    fn traffic_calls(&mut self, args: &Args<'_>) -> Result<String, String> {
+    fn traffic_calls(&mut self, args: &Args<'_>) -> Result<String, Printout> {
         self.check_has_kubelets()?;
         if !args.operands.is_empty() {
-            return Err("calls takes no arguments".to_owned());
+            return Err("calls takes no arguments".into());
         }
         if self.view().collection(Resource::SERVICES).is_none() {
-            return Err("no API server is running".to_owned());
+            return Err("no API server is running".into());
         }
         let namespace = (!args.has("A")).then(|| args.value("n").unwrap_or("default"));
         Ok(self.list_calls(namespace, wants_json(args)?))
     }
 
-    fn start_traffic(&mut self, args: &Args<'_>) -> Result<String, String> {
+    fn start_traffic(&mut self, args: &Args<'_>) -> Result<String, Printout> {
         self.check_has_kubelets()?;
         let options = self.view().options(args)?;
         let plans = self.view().plans(&options)?;
@@ -205,19 +206,20 @@ impl DataPlane<'_> {
         let streams = self.traffic.steady.streams.iter();
         let others = streams.filter(|it| it.is_running && it.plan.entry != plan.entry);
         if others.clone().count() >= STREAMS_MAX {
-            return Err(format!("at most {STREAMS_MAX} streams can run at one time"));
+            return Err(format!("at most {STREAMS_MAX} streams can run at one time").into());
         }
         if others.map(|it| it.plan.rate).sum::<u32>() + plan.rate > RATE_MAX {
             return Err(format!(
                 "all streams together can send at most {RATE_MAX} requests a second"
-            ));
+            )
+            .into());
         }
         let node = self.view().entry_node(plan, None).ok_or("no node runs kube-proxy")?;
         let mut text = self.view().announcement(&plans, node);
         if self.has_other_protocol(plan, node) {
             let target = &plan.target;
             if !self.config.has_outside_users {
-                return Err(format_declined!(
+                return Err(declined!(
                     "{target} does not speak HTTP, and other traffic is not simulated"
                 ));
             }

@@ -4,6 +4,7 @@
 
 use super::tokens::Token;
 use super::{Dialect, Session, StatementResult};
+use orrery_sim::{Printout, wrap};
 use orrery_userland::files::{FileKind, Files, FsError};
 
 /// The name and password of each user. An empty password accepts any.
@@ -16,12 +17,15 @@ fn path(root: &str, dialect: Dialect) -> String {
 
 impl Dialect {
     /// Returns the server's error for data that it could not write.
-    pub(super) fn write_error(self, error: FsError) -> String {
+    pub(super) fn write_error(self, error: FsError) -> Printout {
         match self {
             Self::MySql => {
-                format!("ERROR 1030 (HY000) at line 1: Got error '{error}' from storage engine")
+                wrap!(
+                    error,
+                    "ERROR 1030 (HY000) at line 1: Got error '{error}' from storage engine"
+                )
             }
-            Self::Postgres => format!("ERROR:  could not write to file: {error}"),
+            Self::Postgres => wrap!(error, "ERROR:  could not write to file: {error}"),
         }
     }
 }
@@ -41,7 +45,7 @@ impl Accounts {
         files: &mut dyn Files,
         root: &str,
         dialect: Dialect,
-    ) -> Result<(), String> {
+    ) -> Result<(), Printout> {
         let text: String = self.0.iter().flat_map(|(user, it)| [user, "\t", it, "\0"]).collect();
         let written = files.write(&path(root, dialect), FileKind::Text(text.into()));
         written.map_err(|error| dialect.write_error(error))
@@ -65,7 +69,7 @@ impl Session<'_> {
         &mut self,
         name: &str,
         tokens: &[Token],
-    ) -> Result<StatementResult, String> {
+    ) -> Result<StatementResult, Printout> {
         let name = name.split('@').next().unwrap_or_default();
         let mut accounts = Accounts::load(self.files, self.root, self.dialect).unwrap_or_default();
         let keyword = tokens.iter().position(|token| token.is("by") || token.is("password"));

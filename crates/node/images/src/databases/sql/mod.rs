@@ -9,7 +9,7 @@ mod tokens;
 
 pub(crate) use self::accounts::Accounts;
 use self::tokens::{Token, parenthesized, split_commas, statements};
-use orrery_sim::SharedSort;
+use orrery_sim::{Printout, SharedSort};
 use orrery_userland::files::{FileKind, Files};
 
 /// The product whose messages and system databases are used.
@@ -27,7 +27,7 @@ pub(crate) enum StatementResult {
     /// Success, with a PostgreSQL-style command tag.
     Done(String),
     /// The statement is not simulated; holds the notice for the user.
-    Skipped(String),
+    Skipped(Printout),
 }
 
 /// A client session.
@@ -50,7 +50,7 @@ struct Table {
 impl Session<'_> {
     /// Executes the statements in `text` up to the first failure. Returns their results, and the
     /// line and error message of the failure.
-    pub(crate) fn run(&mut self, text: &str) -> (Vec<StatementResult>, Option<(usize, String)>) {
+    pub(crate) fn run(&mut self, text: &str) -> (Vec<StatementResult>, Option<(usize, Printout)>) {
         let mut results = Vec::new();
         for (line, statement) in statements(text, self.dialect) {
             match self.execute(&statement) {
@@ -62,7 +62,7 @@ impl Session<'_> {
     }
 
     // long: one arm for each statement.
-    fn execute(&mut self, tokens: &[Token]) -> Result<StatementResult, String> {
+    fn execute(&mut self, tokens: &[Token]) -> Result<StatementResult, Printout> {
         let key = |it: &Token| {
             if let Token::Word(word) = it { word.to_lowercase() } else { String::new() }
         };
@@ -105,9 +105,10 @@ impl Session<'_> {
                         Dialect::MySql => format!(
                             "ERROR 1007 (HY000) at line 1: Can't create database '{name}'; \
                              database exists"
-                        ),
+                        )
+                        .into(),
                         Dialect::Postgres => {
-                            format!("ERROR:  database \"{name}\" already exists")
+                            format!("ERROR:  database \"{name}\" already exists").into()
                         }
                     });
                 }
@@ -127,7 +128,7 @@ impl Session<'_> {
                 let (database, table) = self.resolve_table(&name(2));
                 let path = format!("{}/{database}/{table}.tbl", self.root);
                 if self.files.remove(&path).is_err() && !is_lenient {
-                    return Err(self.missing_table_error(&database, &table));
+                    return Err(self.missing_table_error(&database, &table).into());
                 }
                 done("DROP TABLE")
             }
@@ -150,7 +151,7 @@ impl Session<'_> {
             ["describe" | "desc" | "\\d", _, ..] => {
                 Ok(column("Field", self.table(&name(1))?.columns))
             }
-            _ => skipped::result(&keys).ok_or_else(|| self.syntax_error(tokens[0].text())),
+            _ => skipped::result(&keys).ok_or_else(|| self.syntax_error(tokens[0].text()).into()),
         }
     }
 
@@ -173,20 +174,22 @@ impl Session<'_> {
         }
     }
 
-    fn check_database(&self, name: &str) -> Result<(), String> {
+    fn check_database(&self, name: &str) -> Result<(), Printout> {
         if self.databases().iter().any(|existing| existing == name) {
             return Ok(());
         }
         Err(match self.dialect {
             Dialect::MySql if name.is_empty() => {
-                "ERROR 1046 (3D000) at line 1: No database selected".to_owned()
+                "ERROR 1046 (3D000) at line 1: No database selected".into()
             }
-            Dialect::MySql => format!("ERROR 1049 (42000) at line 1: Unknown database '{name}'"),
-            Dialect::Postgres => format!("FATAL:  database \"{name}\" does not exist"),
+            Dialect::MySql => {
+                format!("ERROR 1049 (42000) at line 1: Unknown database '{name}'").into()
+            }
+            Dialect::Postgres => format!("FATAL:  database \"{name}\" does not exist").into(),
         })
     }
 
-    fn tables(&self, database: &str) -> Result<Vec<String>, String> {
+    fn tables(&self, database: &str) -> Result<Vec<String>, Printout> {
         self.check_database(database)?;
         let children = self.files.list(&format!("{}/{database}", self.root)).unwrap_or_default();
         let names = children.iter().filter_map(|(name, _)| name.strip_suffix(".tbl"));
@@ -223,12 +226,12 @@ impl Session<'_> {
         }
     }
 
-    fn table(&self, name: &str) -> Result<Table, String> {
+    fn table(&self, name: &str) -> Result<Table, Printout> {
         let (database, table) = self.resolve_table(name);
         self.check_database(&database)?;
         let path = format!("{}/{database}/{table}.tbl", self.root);
         let Ok(FileKind::Text(text)) = self.files.entry(&path).map(|entry| entry.kind) else {
-            return Err(self.missing_table_error(&database, &table));
+            return Err(self.missing_table_error(&database, &table).into());
         };
         let row = |line: &str| line.split('\t').map(str::to_owned).collect::<Vec<_>>();
         let mut lines = text.lines();
@@ -243,7 +246,7 @@ impl Session<'_> {
         Ok(Table { path, columns, rows })
     }
 
-    fn store(&mut self, table: &Table) -> Result<(), String> {
+    fn store(&mut self, table: &Table) -> Result<(), Printout> {
         let lines = std::iter::once(&table.columns).chain(&table.rows);
         let text: String = lines.map(|row| row.join("\t") + "\n").collect();
         let written = self.files.write(&table.path, FileKind::Text(text.into()));
@@ -255,7 +258,7 @@ impl Session<'_> {
         name: &str,
         tokens: &[Token],
         is_lenient: bool,
-    ) -> Result<StatementResult, String> {
+    ) -> Result<StatementResult, Printout> {
         const CONSTRAINT_KEYWORDS: [&str; 7] =
             ["primary", "key", "unique", "index", "constraint", "foreign", "check"];
         let (database, table) = self.resolve_table(name);
@@ -264,16 +267,17 @@ impl Session<'_> {
             return match (is_lenient, self.dialect) {
                 (true, _) => Ok(StatementResult::Done("CREATE TABLE".to_owned())),
                 (_, Dialect::MySql) => {
-                    Err(format!("ERROR 1050 (42S01) at line 1: Table '{table}' already exists"))
+                    Err(format!("ERROR 1050 (42S01) at line 1: Table '{table}' already exists")
+                        .into())
                 }
                 (_, Dialect::Postgres) => {
-                    Err(format!("ERROR:  relation \"{table}\" already exists"))
+                    Err(format!("ERROR:  relation \"{table}\" already exists").into())
                 }
             };
         }
         let open = tokens.iter().position(|token| *token == Token::Punct('('));
         let inner = open.and_then(|at| parenthesized(&tokens[at..])).map(|(inner, _)| inner);
-        let Some(inner) = inner else { return Err(self.syntax_error(name)) };
+        let Some(inner) = inner else { return Err(self.syntax_error(name).into()) };
         let columns = split_commas(inner)
             .into_iter()
             .filter(|it| !CONSTRAINT_KEYWORDS.iter().any(|rule| it[0].is(rule)));
@@ -285,7 +289,7 @@ impl Session<'_> {
         Ok(StatementResult::Done("CREATE TABLE".to_owned()))
     }
 
-    fn insert(&mut self, tokens: &[Token]) -> Result<StatementResult, String> {
+    fn insert(&mut self, tokens: &[Token]) -> Result<StatementResult, Printout> {
         let mut table = self.table(tokens.first().map_or("", Token::text))?;
         let values = tokens.iter().position(|token| token.is("values"));
         let Some(values) = values.filter(|at| *at > 0) else {
@@ -298,7 +302,9 @@ impl Session<'_> {
         let named: Vec<&str> = named.iter().map(|part| part[0].text()).collect();
         let mut added = 0;
         for row in split_commas(&tokens[values + 1..]) {
-            let Some((inner, _)) = parenthesized(row) else { return Err(self.syntax_error("")) };
+            let Some((inner, _)) = parenthesized(row) else {
+                return Err(self.syntax_error("").into());
+            };
             let given: Option<Vec<String>> = split_commas(inner).into_iter().map(literal).collect();
             let Some(given) = given else { return Ok(skipped::notice(&["insert"])) };
             // An omitted first column auto-increments, like a primary key.
@@ -320,7 +326,7 @@ impl Session<'_> {
     }
 
     /// Executes `UPDATE table SET column = value [, …] [WHERE …]`.
-    fn update(&mut self, name: &str, tokens: &[Token]) -> Result<StatementResult, String> {
+    fn update(&mut self, name: &str, tokens: &[Token]) -> Result<StatementResult, Printout> {
         let mut table = self.table(name)?;
         let end = tokens.iter().position(|token| token.is("where")).unwrap_or(tokens.len());
         let mut changed = 0;
@@ -343,7 +349,7 @@ impl Session<'_> {
         Ok(StatementResult::Done(format!("UPDATE {changed}")))
     }
 
-    fn select(&self, tokens: &[Token]) -> Result<StatementResult, String> {
+    fn select(&self, tokens: &[Token]) -> Result<StatementResult, Printout> {
         let from = tokens.iter().position(|token| token.is("from"));
         let select_list = split_commas(&tokens[..from.unwrap_or(tokens.len())]);
         let Some(from) = from else {
@@ -389,8 +395,11 @@ impl Session<'_> {
                     return Err(match self.dialect {
                         Dialect::MySql => format!(
                             "ERROR 1054 (42S22) at line 1: Unknown column '{name}' in 'field list'"
-                        ),
-                        Dialect::Postgres => format!("ERROR:  column \"{name}\" does not exist"),
+                        )
+                        .into(),
+                        Dialect::Postgres => {
+                            format!("ERROR:  column \"{name}\" does not exist").into()
+                        }
                     });
                 }
             }

@@ -2,7 +2,7 @@
 //! on a real server.
 
 use super::StatementResult;
-use orrery_sim::format_declined;
+use orrery_sim::declined;
 
 /// Statements that change nothing that the engine stores.
 const WITHOUT_EFFECT: [&str; 19] = [
@@ -78,7 +78,7 @@ pub(super) fn is_complex(keys: &[&str], database: &str) -> bool {
 /// Returns the notice that a statement was not executed.
 pub(super) fn notice(keys: &[&str]) -> StatementResult {
     let verb = keys[0].to_uppercase();
-    StatementResult::Skipped(format_declined!(
+    StatementResult::Skipped(declined!(
         "Warning: this {verb} statement is not simulated and was skipped\n"
     ))
 }

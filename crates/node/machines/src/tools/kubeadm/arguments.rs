@@ -6,7 +6,7 @@
 use super::{MachineContext, configuration};
 use orrery_api::{Str, Value};
 use orrery_sim::support::{Support, Table};
-use orrery_sim::{SharedSort, format_declined};
+use orrery_sim::{Printout, SharedSort, declined};
 use orrery_userland::getopt::{Flags, Style};
 
 const SUPPORT: &str = include_str!("flags.support");
@@ -32,7 +32,7 @@ pub(super) struct KubeadmArgs<'a> {
     /// The documents of the configuration file that the command uses.
     pub documents: Vec<Value>,
     /// The text for stderr about the arguments.
-    pub warnings: String,
+    pub warnings: Printout,
     /// The command's support tables, most specific first.
     tables: Vec<Table>,
 }
@@ -62,7 +62,7 @@ impl<'a> KubeadmArgs<'a> {
     /// # Errors
     ///
     /// Fails if a flag or key is unknown, invalid or not simulated.
-    pub(super) fn read(args: &[&'a str], ctx: &MachineContext<'_>) -> Result<Self, String> {
+    pub(super) fn read(args: &[&'a str], ctx: &MachineContext<'_>) -> Result<Self, Printout> {
         let mut read = Self::default();
         let args = read.without_defaults(args, ctx);
         read.tables = tables_of(&args);
@@ -75,7 +75,9 @@ impl<'a> KubeadmArgs<'a> {
         let mut mixed: Vec<&str> = read.typed.iter().map(|it| it.0).filter(is_mixed).collect();
         if !mixed.is_empty() && !matches!(read.words[..], ["config" | "kubeconfig", ..]) {
             mixed.shared_sort();
-            return Err(format!("can not mix '--config' with arguments [{}]", mixed.join(" ")));
+            return Err(
+                format!("can not mix '--config' with arguments [{}]", mixed.join(" ")).into()
+            );
         }
         configuration::load(&path, &mut read, ctx)?;
         Ok(read)
@@ -107,7 +109,7 @@ impl<'a> KubeadmArgs<'a> {
     /// Warns about a node name other than the hostname. The rest of a guide works without it.
     pub(super) fn check_node_name(&mut self, name: &str, ctx: &MachineContext<'_>) {
         if !name.eq_ignore_ascii_case(ctx.hostname) {
-            self.warnings += &format_declined!(
+            self.warnings += declined!(
                 "kubeadm: the node name \"{name}\" is not simulated; the node is named after its \
                  host, \"{}\"\n",
                 ctx.hostname
@@ -154,14 +156,14 @@ impl<'a> KubeadmArgs<'a> {
     }
 
     /// Checks `--skip-phases` against the phases that can be skipped and the other top-level ones.
-    pub(super) fn check_skipped(&self, skippable: &str, others: &str) -> Result<(), String> {
+    pub(super) fn check_skipped(&self, skippable: &str, others: &str) -> Result<(), Printout> {
         let lists = |all: &str, name: &str| all.split(' ').any(|it| it == name);
         match self.values("skip-phases").into_iter().find(|name| !lists(skippable, name)) {
             None => Ok(()),
             Some(name) if lists(others, name.split('/').next().unwrap_or_default()) => {
-                Err(format_declined!("skipping the phase {name} is not simulated"))
+                Err(declined!("skipping the phase {name} is not simulated"))
             }
-            Some(name) => Err(format!("invalid phase name: {name}")),
+            Some(name) => Err(format!("invalid phase name: {name}").into()),
         }
     }
 

@@ -9,7 +9,7 @@ use super::{
 };
 use crate::{Certificate, MachineInfo, certificate};
 use orrery_api::{Timestamp, base64};
-use orrery_sim::{Duration, Rng, Time};
+use orrery_sim::{Duration, Printout, Rng, Time};
 
 /// A renewable certificate: name, path under /etc/kubernetes, CA and description.
 type CertSpec = (&'static str, &'static str, &'static str, &'static str);
@@ -80,23 +80,23 @@ pub(super) fn run(
     words: &[&str],
     parsed: &KubeadmArgs<'_>,
     ctx: &MachineContext<'_>,
-) -> Result<ToolResult, String> {
+) -> Result<ToolResult, Printout> {
     let info = &settings::of_file_or_cluster(parsed, ctx)?;
     match words {
         ["check-expiration", ..] => Ok(check_expiration(ctx)),
         ["renew", "all", ..] => Ok(renew(None, info, ctx)),
         ["renew", rest @ ..] => {
             let Some(name) = rest.first() else {
-                return Err(unknown_command(None, "kubeadm certs renew"));
+                return Err(unknown_command(None, "kubeadm certs renew").into());
             };
             let found = CERTIFICATES.iter().find(|(cert_name, ..)| cert_name == name);
             found
                 .map(|spec| renew(Some(spec), info, ctx))
-                .ok_or_else(|| unknown_command(Some(name), "kubeadm certs renew"))
+                .ok_or_else(|| unknown_command(Some(name), "kubeadm certs renew").into())
         }
         ["certificate-key", ..] => Ok(ToolResult::stdout(random_key(ctx).0 + "\n")),
-        ["generate-csr", ..] => Err(not_simulated(parsed)),
-        other => Err(unknown_command(other.first(), "kubeadm certs")),
+        ["generate-csr", ..] => Err(not_simulated(parsed).into()),
+        other => Err(unknown_command(other.first(), "kubeadm certs").into()),
     }
 }
 
@@ -179,7 +179,7 @@ fn check_expiration(ctx: &MachineContext<'_>) -> ToolResult {
 /// Renews one certificate, or all if `wanted` is `None`.
 fn renew(wanted: Option<&CertSpec>, info: &MachineInfo, ctx: &MachineContext<'_>) -> ToolResult {
     let mut result = ToolResult::stdout(preamble("renew", ctx));
-    let mut print = |text: String| result.output.push((orrery_userland::Stream::Out, text));
+    let mut print = |text: String| result.output.push((orrery_userland::Stream::Out, text.into()));
     let all = CERTIFICATES.iter().filter(|spec| wanted.is_none_or(|wanted| wanted.0 == spec.0));
     for (name, _, _, description) in all {
         match renewal_effect(name, info, ctx) {

@@ -9,7 +9,7 @@ use super::{
 };
 use crate::kubeadm::{PhaseObjects, REPOSITORY, document, kubelet_config_of};
 use orrery_manifest::{self as manifest, to_yaml};
-use orrery_sim::Duration;
+use orrery_sim::{Duration, Printout};
 
 const JOIN: &str = include_str!("join-defaults.yaml");
 const RESET: &str = "apiVersion: kubeadm.k8s.io/v1beta4\ncertificatesDir: /etc/kubernetes/pki\n\
@@ -24,7 +24,7 @@ pub(super) fn run(
     words: &[&str],
     parsed: &KubeadmArgs<'_>,
     ctx: &MachineContext<'_>,
-) -> Result<ToolResult, String> {
+) -> Result<ToolResult, Printout> {
     let timeouts = JOIN.find("timeouts:").map_or("", |at| &JOIN[at..]);
     Ok(ToolResult::stdout(match words {
         ["images", verb @ ("list" | "pull")] => return images(verb, parsed, ctx),
@@ -33,18 +33,18 @@ pub(super) fn run(
         ["print", "reset-defaults"] => [RESET, timeouts].concat(),
         ["print", "upgrade-defaults"] => UPGRADE.replace("$STEP", UPGRADE_STEP) + timeouts,
         ["validate"] if parsed.value("config").is_none() => {
-            return Err("the --config flag is mandatory".to_owned());
+            return Err("the --config flag is mandatory".into());
         }
         ["validate"] => settings::of_file_or_cluster(parsed, ctx).map(|_| "ok\n".to_owned())?,
         ["migrate"] => return migrate(parsed, ctx),
         [parent @ ("images" | "print"), rest @ ..] => {
-            return Err(unknown_command(rest.last(), &format!("kubeadm config {parent}")));
+            return Err(unknown_command(rest.last(), &format!("kubeadm config {parent}")).into());
         }
-        other => return Err(unknown_command(other.first(), "kubeadm config")),
+        other => return Err(unknown_command(other.first(), "kubeadm config").into()),
     }))
 }
 
-fn init_defaults(parsed: &KubeadmArgs<'_>, ctx: &MachineContext<'_>) -> Result<String, String> {
+fn init_defaults(parsed: &KubeadmArgs<'_>, ctx: &MachineContext<'_>) -> Result<String, Printout> {
     let (major, minor, _) = crate::packages::parse_version(&kubeadm_version(ctx));
     let mut out = INIT_DEFAULTS.replace("1.36.0", &format!("{major}.{minor}.0"));
     for kind in parsed.values("component-configs") {
@@ -61,16 +61,16 @@ fn init_defaults(parsed: &KubeadmArgs<'_>, ctx: &MachineContext<'_>) -> Result<S
             _ => {
                 return Err(format!(
                     "--component-configs needs to contain some of [KubeProxyConfiguration KubeletConfiguration], not {kind}"
-                ));
+                ).into());
             }
         }
     }
     Ok(out)
 }
 
-fn migrate(parsed: &KubeadmArgs<'_>, ctx: &MachineContext<'_>) -> Result<ToolResult, String> {
+fn migrate(parsed: &KubeadmArgs<'_>, ctx: &MachineContext<'_>) -> Result<ToolResult, Printout> {
     let old = parsed.value("old-config").ok_or("the --old-config flag is mandatory")?;
-    let documents = configuration::read(old, &mut String::new(), ctx)?;
+    let documents = configuration::read(old, &mut Printout::default(), ctx)?;
     let text = documents.iter().map(to_yaml).collect::<Vec<_>>().join("---\n");
     Ok(match parsed.value("new-config") {
         Some(name) => {
@@ -98,16 +98,18 @@ fn images(
     verb: &str,
     parsed: &KubeadmArgs<'_>,
     ctx: &MachineContext<'_>,
-) -> Result<ToolResult, String> {
+) -> Result<ToolResult, Printout> {
     if let Some(reason) = preflight::runtime_error(parsed, ctx).filter(|_| verb == "pull") {
-        return Err(reason);
+        return Err(reason.into());
     }
     let repository = parsed.value("image-repository").unwrap_or(REPOSITORY);
     let local_version = kubeadm_version(ctx);
     let version = parsed.value("kubernetes-version");
     let mut result = ToolResult::default();
     if version.is_none_or(|version| version.starts_with("stable")) {
-        result.output.push((orrery_userland::Stream::Err, offline_warnings("stable-1", ctx)));
+        result
+            .output
+            .push((orrery_userland::Stream::Err, offline_warnings("stable-1", ctx).into()));
         result.duration = Duration::from_secs(5);
     }
     let version =

@@ -7,8 +7,8 @@ use super::arguments::is_default;
 use super::{KubeadmArgs, MachineContext, warning};
 use orrery_api::{Value, quote};
 use orrery_manifest as manifest;
-use orrery_sim::format_declined;
 use orrery_sim::support::{Arity, Support, Table};
+use orrery_sim::{Printout, declined};
 
 const SUPPORT: &str = include_str!("configuration.support");
 const CURRENT: &str = "kubeadm.k8s.io/v1beta4";
@@ -36,9 +36,9 @@ const FLAGS: &str = "advertiseAddress=apiserver-advertise-address apiServerEndpo
 /// Reads the documents of a configuration file, and converts v1beta3 to v1beta4.
 pub(super) fn read(
     path: &str,
-    warnings: &mut String,
+    warnings: &mut Printout,
     ctx: &MachineContext<'_>,
-) -> Result<Vec<Value>, String> {
+) -> Result<Vec<Value>, Printout> {
     let text = ctx.read(path).ok_or_else(|| {
         format!(
             "unable to read config from {} : open {path}: no such file or directory",
@@ -47,7 +47,7 @@ pub(super) fn read(
     })?;
     let (documents, error) = manifest::read(&text);
     if let Some(error) = error {
-        return Err(format!("error converting YAML to JSON: {}", error.message));
+        return Err(format!("error converting YAML to JSON: {}", error.message).into());
     }
     let mut all = Vec::new();
     for mut value in documents.into_iter().map(|it| it.value).filter(|it| !it.is_null()) {
@@ -57,7 +57,8 @@ pub(super) fn read(
             return Err(format!(
                 "invalid configuration for GroupVersionKind {version}, Kind={kind}: kind and \
                  apiVersion is mandatory information that must be specified"
-            ));
+            )
+            .into());
         }
         let spec = format!("API spec: {} (kind: {}). Please use", quote(version), quote(kind));
         if version == DEPRECATED {
@@ -68,7 +69,8 @@ pub(super) fn read(
         } else if version.starts_with("kubeadm.k8s.io/") && version != CURRENT {
             return Err(format!(
                 "your configuration file uses an old {spec} kubeadm v1.22 instead and run {MIGRATE}"
-            ));
+            )
+            .into());
         }
         all.push(value);
     }
@@ -97,7 +99,7 @@ pub(super) fn load(
     path: &str,
     parsed: &mut KubeadmArgs<'_>,
     ctx: &MachineContext<'_>,
-) -> Result<(), String> {
+) -> Result<(), Printout> {
     let is_strict = parsed.words == ["config", "validate"];
     let kinds: &[&str] = match parsed.words[..] {
         ["join", ..] => &["JoinConfiguration"],
@@ -120,12 +122,13 @@ pub(super) fn load(
             return Err(format!(
                 "invalid configuration: kind {} is specified twice in YAML file",
                 quote(kind)
-            ));
+            )
+            .into());
         }
         if let Some(table) = Table::find(SUPPORT, &format!("kubeadm {kind}")) {
             Checker { kind, table, is_strict, parsed, ctx }.check_fields("", &document)?;
         } else if kind != "KubeletConfiguration" {
-            return Err(format!("unknown configuration APIs: {version}, Kind={kind}"));
+            return Err(format!("unknown configuration APIs: {version}, Kind={kind}").into());
         }
         parsed.documents.push(document);
     }
@@ -133,10 +136,10 @@ pub(super) fn load(
     match parsed.words[..] {
         ["init", ..] if INIT_KINDS[..2].iter().all(lacks) => Err(
             "no InitConfiguration or ClusterConfiguration kind was found in the configuration file"
-                .to_owned(),
+                .into(),
         ),
         ["join" | "reset", ..] if lacks(&kinds[0]) => {
-            Err(format!("no {} found in the supplied config", kinds[0]))
+            Err(format!("no {} found in the supplied config", kinds[0]).into())
         }
         _ => Ok(()),
     }
@@ -154,9 +157,9 @@ struct Checker<'a, 'b, 'c> {
 
 impl Checker<'_, '_, '_> {
     /// Checks the fields of a map, whose paths begin with `prefix`.
-    fn check_fields(&mut self, prefix: &str, value: &Value) -> Result<(), String> {
+    fn check_fields(&mut self, prefix: &str, value: &Value) -> Result<(), Printout> {
         let Some(fields) = value.as_map() else {
-            return Err(self.type_error(prefix.trim_end_matches('.'), value, "struct"));
+            return Err(self.type_error(prefix.trim_end_matches('.'), value, "struct").into());
         };
         for (key, value) in fields.iter() {
             if !prefix.is_empty() || key != "apiVersion" && key != "kind" {
@@ -166,7 +169,7 @@ impl Checker<'_, '_, '_> {
         Ok(())
     }
 
-    fn check(&mut self, path: &str, key: &str, value: &Value) -> Result<(), String> {
+    fn check(&mut self, path: &str, key: &str, value: &Value) -> Result<(), Printout> {
         let kind = self.kind;
         let prefix = format!("{path}.");
         let entry = self.table.get(path);
@@ -177,7 +180,7 @@ impl Checker<'_, '_, '_> {
                  Version:\"v1beta4\", Kind:\"{kind}\"}}: {reason}"
             );
             if self.is_strict {
-                return Err(text);
+                return Err(text.into());
             }
             self.parsed.warnings += &warning("initconfiguration.go:333", &text, self.ctx);
             return Ok(());
@@ -186,7 +189,7 @@ impl Checker<'_, '_, '_> {
         match (entry, value) {
             (_, Value::Null) => Ok(()),
             (_, _) if is_list && !matches!(value, Value::List(_)) => {
-                Err(self.type_error(path, value, "slice"))
+                Err(self.type_error(path, value, "slice").into())
             }
             (None, Value::List(all)) if is_list => {
                 all.iter().try_for_each(|item| self.check_fields(&prefix, item))
@@ -198,7 +201,7 @@ impl Checker<'_, '_, '_> {
                 self.check_fields(&prefix, value)
             }
             (Some(entry), _) if entry.arity == Arity::Value && value.as_str().is_none() => {
-                Err(self.type_error(path, value, "string"))
+                Err(self.type_error(path, value, "string").into())
             }
             (Some(entry), _) => self.accept(path, key, entry.support, value),
         }
@@ -211,7 +214,7 @@ impl Checker<'_, '_, '_> {
         key: &str,
         support: Support,
         value: &Value,
-    ) -> Result<(), String> {
+    ) -> Result<(), Printout> {
         let scalar = |it: &Value| it.as_str().map_or_else(|| it.to_json(), str::to_owned);
         let text = match value {
             Value::List(all) => all.iter().map(scalar).collect::<Vec<_>>().join(","),
@@ -227,7 +230,7 @@ impl Checker<'_, '_, '_> {
             if path == "nodeRegistration.name" {
                 self.parsed.check_node_name(&text, self.ctx);
             } else if !is_default(key, &text) {
-                return Err(format_declined!("{}: {path} is not simulated", self.kind));
+                return Err(declined!("{}: {path} is not simulated", self.kind));
             }
         }
         Ok(())

@@ -15,7 +15,7 @@ use super::{
 };
 use crate::kubeadm::parse_cidr;
 use crate::{Installation, MANIFESTS, MachineInfo};
-use orrery_sim::{Duration, declined, format_declined};
+use orrery_sim::{Duration, Printout, declined};
 
 /// The preflight checks.
 const CHECKS: [Check; 16] = [
@@ -66,7 +66,7 @@ pub(super) fn run(
     words: &[&str],
     parsed: &KubeadmArgs<'_>,
     ctx: &MachineContext<'_>,
-) -> Result<ToolResult, String> {
+) -> Result<ToolResult, Printout> {
     match words {
         [] => run_all_phases(parsed, ctx),
         ["phase", "is-ready"] => Ok(ToolResult {
@@ -79,9 +79,9 @@ pub(super) fn run(
         ["phase", "start"] => start(parsed, ctx),
         ["phase", "preflight"] => Ok(run_preflight(Script::default(), parsed, ctx)
             .map_or_else(|failure| failure, Script::finish)),
-        ["phase"] => Err(unknown_command(None, "kubeadm init phase")),
+        ["phase"] => Err(unknown_command(None, "kubeadm init phase").into()),
         ["phase", rest @ ..] => phase::run(rest, parsed, ctx),
-        [other, ..] => Err(unknown_command(Some(other), "kubeadm init")),
+        [other, ..] => Err(unknown_command(Some(other), "kubeadm init").into()),
     }
 }
 
@@ -92,7 +92,7 @@ fn needs_new_authority(ctx: &MachineContext<'_>) -> bool {
 }
 
 /// Returns the machine as the first master of the cluster that the arguments describe.
-fn master(parsed: &KubeadmArgs<'_>, ctx: &MachineContext<'_>) -> Result<MachineInfo, String> {
+fn master(parsed: &KubeadmArgs<'_>, ctx: &MachineContext<'_>) -> Result<MachineInfo, Printout> {
     let is_new = needs_new_authority(ctx);
     let keys = if is_new { ctx.rng.split("the next cluster") } else { ctx.rng.clone() };
     let info = settings::of_arguments(parsed, keys, ctx)?;
@@ -122,7 +122,7 @@ fn run_preflight(
 fn run_all_phases(
     parsed: &KubeadmArgs<'_>,
     ctx: &MachineContext<'_>,
-) -> Result<ToolResult, String> {
+) -> Result<ToolResult, Printout> {
     parsed.check_skipped(SKIPPABLE, OTHER_PHASES)?;
     let info = &master(parsed, ctx)?;
     let script = Script::default()
@@ -139,8 +139,7 @@ fn run_all_phases(
     if ctx.info.master_index != Some(0) || is_apiserver_reachable(ctx) {
         return Err(declined!(
             "init is simulated only on the first master, and only if no cluster exists"
-        )
-        .to_owned());
+        ));
     }
     let checking = CHECKING_OUTPUT.replace("$IP", &info.ip);
     let crashed = Script::default().print(CRASHED_OUTPUT).fail(&format!(
@@ -176,12 +175,12 @@ fn run_all_phases(
 }
 
 /// Returns the notice for a subnet that contains the machines' addresses, or else nothing.
-fn overlap_notice(info: &MachineInfo) -> String {
+fn overlap_notice(info: &MachineInfo) -> Printout {
     let subnets = info.installation.iter().flat_map(|it| [it.pod_subnet(), it.service_subnet()]);
     let notice = |subnet: &str| {
         let range = parse_cidr(subnet)?;
         (parse_cidr(&format!("{}/{}", info.balancer_ip, range.1.min(24)))? == range).then(|| {
-            format_declined!(
+            declined!(
                 "kubeadm: {subnet} contains the machines' addresses; the conflicts that this can \
                  cause are not simulated\n"
             )
@@ -255,7 +254,7 @@ fn without_skipped(text: &str, parsed: &KubeadmArgs<'_>, installation: &Installa
 }
 
 /// Writes the master's files and restarts the kubelet.
-fn start(parsed: &KubeadmArgs<'_>, ctx: &MachineContext<'_>) -> Result<ToolResult, String> {
+fn start(parsed: &KubeadmArgs<'_>, ctx: &MachineContext<'_>) -> Result<ToolResult, Printout> {
     let info = master(parsed, ctx)?;
     let mut runner = PhaseRunner::new(&info, parsed, ctx);
     runner.keeps_existing &= !needs_new_authority(ctx);

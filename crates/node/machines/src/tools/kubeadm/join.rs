@@ -17,7 +17,7 @@ use orrery_api::bootstrap::{self, Token};
 use orrery_api::types::Node;
 use orrery_api::{Key, Object, Resource, base64, quote};
 use orrery_pki::der::{self, tag};
-use orrery_sim::{Duration, format_declined};
+use orrery_sim::{Duration, Printout, declined};
 use orrery_userland::files::Entry;
 
 /// The phases that cannot be skipped.
@@ -54,17 +54,17 @@ pub(super) fn run(
     words: &[&str],
     parsed: &KubeadmArgs<'_>,
     ctx: &MachineContext<'_>,
-) -> Result<ToolResult, String> {
+) -> Result<ToolResult, Printout> {
     let (phase, operands) = match words {
         ["phase", name, rest @ ..] => (Some(*name), rest),
-        ["phase"] => return Err(unknown_command(None, "kubeadm join phase")),
+        ["phase"] => return Err(unknown_command(None, "kubeadm join phase").into()),
         _ => (None, words),
     };
     if phase == Some("kubelet-wait-bootstrap") {
         return Ok(wait_for_kubelet(ctx));
     }
     if phase.is_some() && operands.iter().any(|it| PARTS.split(' ').any(|part| part == *it)) {
-        return Err(not_simulated(parsed));
+        return Err(not_simulated(parsed).into());
     }
     parsed.check_skipped("preflight", PHASES)?;
     let discovery = discovery(operands, parsed)?;
@@ -95,12 +95,12 @@ pub(super) fn run(
         Some("preflight") => Ok(run_preflight(&discovery, parsed, ctx)),
         Some("control-plane-check") => master::check(parsed, ctx),
         Some("discovery") => Ok(discover(&discovery, ctx)),
-        Some(_) if parsed.has("dry-run") => Err(not_simulated(parsed) + " with --dry-run"),
+        Some(_) if parsed.has("dry-run") => Err((not_simulated(parsed) + " with --dry-run").into()),
         Some("control-plane-prepare") => Ok(master::prepare(parsed, ctx)),
         Some("control-plane-join") => Ok(master::start(parsed, ctx)),
         Some("kubelet-start") => start_kubelet(&discovery, parsed, ctx),
-        Some("etcd-join" | "wait-control-plane") => Err(not_simulated(parsed)),
-        Some(other) => Err(unknown_command(Some(&other), "kubeadm join phase")),
+        Some("etcd-join" | "wait-control-plane") => Err(not_simulated(parsed).into()),
+        Some(other) => Err(unknown_command(Some(&other), "kubeadm join phase").into()),
     }
 }
 
@@ -109,7 +109,7 @@ fn check_simulated(
     discovery: &Discovery<'_>,
     parsed: &KubeadmArgs<'_>,
     ctx: &MachineContext<'_>,
-) -> Result<(), String> {
+) -> Result<(), Printout> {
     let is_master = parsed.has("control-plane");
     let address = parsed.value("apiserver-advertise-address").unwrap_or(ctx.ip);
     let taints = parsed.document("JoinConfiguration").at("nodeRegistration").at("taints");
@@ -125,17 +125,17 @@ fn check_simulated(
     } else {
         return Ok(());
     };
-    Err(format_declined!("{subject} is not simulated"))
+    Err(declined!("{subject} is not simulated"))
 }
 
 fn discovery<'a>(
     operands: &[&'a str],
     parsed: &'a KubeadmArgs<'_>,
-) -> Result<Discovery<'a>, String> {
+) -> Result<Discovery<'a>, Printout> {
     let token = parsed.value("discovery-token").or(parsed.value("token"));
     let endpoint = parsed.value("endpoint").or(operands.first().copied());
     let (Some(endpoint), Some(token)) = (endpoint, token) else {
-        return Err("discovery: Invalid value: \"\": bootstrapToken or file must be set".to_owned());
+        return Err("discovery: Invalid value: \"\": bootstrapToken or file must be set".into());
     };
     let hashes = parsed.values("discovery-token-ca-cert-hash");
     if hashes.is_empty() && !parsed.has("discovery-token-unsafe-skip-ca-verification") {
@@ -143,7 +143,7 @@ fn discovery<'a>(
             "discovery.bootstrapToken.caCertHashes: Invalid value: \"\": using token-based discovery \
              without caCertHashes can be unsafe. Set unsafeSkipCAVerification as true in your kubeadm \
              config file or pass --discovery-token-unsafe-skip-ca-verification flag to continue"
-                .to_owned(),
+                .into(),
         );
     }
     let token = Token::parse(token).ok_or_else(|| {
@@ -189,7 +189,7 @@ fn discover(discovery: &Discovery<'_>, ctx: &MachineContext<'_>) -> ToolResult {
         let reason = format!(
             "error execution phase preflight: couldn't validate the identity of the API Server: {reason}"
         );
-        ToolResult { code, ..ToolResult::stdout(super::format_error(&reason)) }
+        ToolResult { code, ..ToolResult::stdout(super::format_error(reason.into())) }
     };
     let path = "/api/v1/namespaces/kube-public/configmaps/cluster-info?timeout=10s";
     let (host, port) = endpoint.rsplit_once(':').unwrap_or((endpoint, ""));
@@ -241,14 +241,15 @@ fn start_kubelet(
     discovery: &Discovery<'_>,
     parsed: &KubeadmArgs<'_>,
     ctx: &MachineContext<'_>,
-) -> Result<ToolResult, String> {
+) -> Result<ToolResult, Printout> {
     if !is_apiserver_reachable(ctx) {
         let path = format!("/api/v1/nodes/{}", ctx.hostname);
         let reason = connection_refused(&path, ctx);
         return Err(format!(
             "error execution phase kubelet-start: cannot get Node {}: {reason}",
             quote(ctx.hostname)
-        ));
+        )
+        .into());
     }
     let node = (ctx.objects)(Resource::NODES).and_then(|all| all.get(&Key::new("", ctx.hostname)));
     if node.and_then(Object::get::<Node>).is_some_and(|node| node.is_ready()) {
@@ -257,7 +258,7 @@ fn start_kubelet(
              exists in the cluster. You must delete the existing Node or change the name of this new \
              joining Node",
             quote(ctx.hostname)
-        ));
+        ).into());
     }
     let config = bootstrap_kubeconfig(&discovery.token, ctx);
     let mut effects = vec![Effect::Put(BOOTSTRAP.into(), Entry::text(config).with_mode(0o600))];

@@ -18,7 +18,7 @@ use crate::tools::Unit;
 use crate::{MANIFESTS, MachineInfo};
 use orrery_api::bootstrap::{Terms, Token};
 use orrery_api::{Resource, Str, base64, quote};
-use orrery_sim::{Duration, declined};
+use orrery_sim::{Duration, Printout};
 use orrery_userland::files::Entry;
 
 /// The time for which kubeadm retries an etcd member. Models EtcdAPICallTimeout.
@@ -110,27 +110,30 @@ pub(super) fn upload(parsed: &KubeadmArgs<'_>, ctx: &MachineContext<'_>) -> Tool
 pub(super) fn check(
     parsed: &KubeadmArgs<'_>,
     ctx: &MachineContext<'_>,
-) -> Result<ToolResult, String> {
+) -> Result<ToolResult, Printout> {
     let failed = |reason: &str| format!("error execution phase preflight: {reason}");
     let not_ready = |reason: &str| failed(&NOT_READY.replace("$WHY", reason));
     if !cluster_configuration(ctx).contains("controlPlaneEndpoint: ") {
         return Err(not_ready(
             "unable to add a new control plane instance to a cluster that doesn't have a stable \
              controlPlaneEndpoint address",
-        ));
+        )
+        .into());
     }
     let has_authorities = ctx.files.entry(&format!("{PKI}/ca.key")).is_ok();
     let Some(key) = parsed.value("certificate-key") else {
         return match has_authorities {
-            true => Err(failed(declined!("only --certificate-key is simulated"))),
+            true => Err(Printout::declined(failed("only --certificate-key is simulated"))),
             false => Err(not_ready(&format!(
                 "[failure loading certificate for CA: couldn't load the certificate file {PKI}/ca.crt: \
                  open {PKI}/ca.crt: no such file or directory]"
-            ))),
+            )).into()),
         };
     };
     if ctx.info.master_index.is_none() {
-        return Err(failed("only a machine that has been a master can become one again here"));
+        return Err(
+            failed("only a machine that has been a master can become one again here").into()
+        );
     }
     let script = Script::default().print(
         "[preflight] Running pre-flight checks before initializing the new control plane instance\n",

@@ -27,7 +27,7 @@ use crate::{Certificate, VERSION, kubeadm as files};
 use arguments::KubeadmArgs;
 use orrery_api::{Key, Resource, Value, quote};
 use orrery_kubelet::cri;
-use orrery_sim::{Duration, declined, format_declined};
+use orrery_sim::{Duration, Printout, declined, wrap};
 use orrery_telemetry::klog;
 use orrery_userland::Stream;
 use script::Script;
@@ -51,7 +51,7 @@ const PORTS: [(&str, &str); 6] = [
 
 /// Runs `kubeadm COMMAND`.
 pub(super) fn kubeadm(args: &[&str], ctx: &MachineContext<'_>) -> ToolResult {
-    let failed = |reason: String| ToolResult::failed(1, format_error(&reason));
+    let failed = |reason: Printout| ToolResult::failed(1, format_error(reason));
     let parsed = match KubeadmArgs::read(args, ctx) {
         Ok(parsed) => parsed,
         Err(reason) => return failed(reason),
@@ -62,17 +62,17 @@ pub(super) fn kubeadm(args: &[&str], ctx: &MachineContext<'_>) -> ToolResult {
         ["init", "phase", name, ..] => name == "start",
         _ => parsed.words.contains(&"phase"),
     };
-    let warnings = if is_step { "" } else { &parsed.warnings };
+    let warnings = if is_step { Printout::default() } else { parsed.warnings };
     if let Some(script) = &result.script {
         let start = Script::default().run(&format!("cd {} 2>/dev/null", shell_quote(ctx.cwd)));
         result.script = start.eprint(warnings).run(script).finish().script;
     } else if !warnings.is_empty() {
-        result.output.insert(0, (Stream::Err, warnings.to_owned()));
+        result.output.insert(0, (Stream::Err, warnings));
     }
     result
 }
 
-fn run(parsed: &KubeadmArgs<'_>, ctx: &MachineContext<'_>) -> Result<ToolResult, String> {
+fn run(parsed: &KubeadmArgs<'_>, ctx: &MachineContext<'_>) -> Result<ToolResult, Printout> {
     match &parsed.words[..] {
         [] | ["help", ..] => Ok(ToolResult::stdout(HELP)),
         _ if parsed.has("help") => Ok(ToolResult::stdout(parsed.usage())),
@@ -85,20 +85,22 @@ fn run(parsed: &KubeadmArgs<'_>, ctx: &MachineContext<'_>) -> Result<ToolResult,
         ["reset", words @ ..] => reset::run(words, parsed, ctx),
         ["upgrade", words @ ..] => upgrade::run(words, parsed, ctx),
         ["kubeconfig", "user"] => kubeconfig_user(parsed, ctx),
-        ["kubeconfig", words @ ..] => Err(unknown_command(words.first(), "kubeadm kubeconfig")),
-        ["completion" | "alpha", ..] => Err(not_simulated(parsed)),
-        [other, ..] => Err(unknown_command(Some(other), "kubeadm")),
+        ["kubeconfig", words @ ..] => {
+            Err(unknown_command(words.first(), "kubeadm kubeconfig").into())
+        }
+        ["completion" | "alpha", ..] => Err(not_simulated(parsed).into()),
+        [other, ..] => Err(unknown_command(Some(other), "kubeadm").into()),
     }
 }
 
 /// Returns the error for a command that exists but is not simulated.
-fn not_simulated(parsed: &KubeadmArgs<'_>) -> String {
-    format_declined!("kubeadm {} is not simulated", parsed.words.join(" "))
+fn not_simulated(parsed: &KubeadmArgs<'_>) -> Printout {
+    declined!("kubeadm {} is not simulated", parsed.words.join(" "))
 }
 
 /// Formats a fatal error as kubeadm prints it.
-fn format_error(reason: &str) -> String {
-    format!("error: {reason}\n{STACK_TRACE_HINT}")
+fn format_error(reason: Printout) -> Printout {
+    wrap!(reason, "error: {reason}\n{STACK_TRACE_HINT}")
 }
 
 /// Returns the error for an unknown or missing subcommand of `parent`.
@@ -110,7 +112,7 @@ fn unknown_command(name: Option<&&str>, parent: &str) -> String {
 }
 
 /// Runs `kubeadm version [-o short]`.
-fn version(parsed: &KubeadmArgs<'_>, ctx: &MachineContext<'_>) -> Result<ToolResult, String> {
+fn version(parsed: &KubeadmArgs<'_>, ctx: &MachineContext<'_>) -> Result<ToolResult, Printout> {
     let version = kubeadm_version(ctx);
     let minor = version.split('.').nth(1).unwrap_or_default().to_owned();
     let yaml = format!(
@@ -129,7 +131,7 @@ fn version(parsed: &KubeadmArgs<'_>, ctx: &MachineContext<'_>) -> Result<ToolRes
              GitTreeState:\"clean\", BuildDate:\"2026-06-01T00:00:00Z\", GoVersion:\"go1.26.3\", \
              Compiler:\"gc\", Platform:\"linux/amd64\"}}\n"
         ),
-        Some(other) => return Err(format!("invalid output format: {other}")),
+        Some(other) => return Err(format!("invalid output format: {other}").into()),
     };
     Ok(ToolResult::stdout(text))
 }
@@ -138,10 +140,10 @@ fn version(parsed: &KubeadmArgs<'_>, ctx: &MachineContext<'_>) -> Result<ToolRes
 fn kubeconfig_user(
     parsed: &KubeadmArgs<'_>,
     ctx: &MachineContext<'_>,
-) -> Result<ToolResult, String> {
+) -> Result<ToolResult, Printout> {
     let info = &settings::of_file_or_cluster(parsed, ctx)?;
     let Some(name) = parsed.value("client-name") else {
-        return Err("required flag(s) \"client-name\" not set".to_owned());
+        return Err("required flag(s) \"client-name\" not set".into());
     };
     if let Some(token) = parsed.value("token") {
         return Ok(ToolResult::stdout(files::kubeconfig_with_token(info, name, token)));
@@ -150,7 +152,7 @@ fn kubeconfig_user(
         return Err("couldn't load CA certificate ca: couldn't load the private key file \
                     /etc/kubernetes/pki/ca.key: open /etc/kubernetes/pki/ca.key: no such file or \
                     directory"
-            .to_owned());
+            .into());
     }
     let validity =
         parsed.value("validity-period").map_or(Ok(Duration::from_secs(365 * 86_400)), |text| {
@@ -159,7 +161,7 @@ fn kubeconfig_user(
     let group = match parsed.values("org")[..] {
         [] => "",
         [group] => group,
-        _ => return Err(declined!("more than one --org is not simulated").to_owned()),
+        _ => return Err(declined!("more than one --org is not simulated")),
     };
     Ok(ToolResult::stdout(files::kubeconfig_for_user(info, (name, group), ctx.now, validity)))
 }

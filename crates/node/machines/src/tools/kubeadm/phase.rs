@@ -13,7 +13,7 @@ use crate::kubeadm::{PhaseObjects, master_files};
 use crate::tools::Unit;
 use crate::{Authority, MANIFESTS, MachineInfo};
 use orrery_api::{Str, quote};
-use orrery_sim::{Duration, declined};
+use orrery_sim::{Duration, Printout, declined};
 use orrery_userland::files::{Entry, FileKind};
 
 const PKI: &str = "/etc/kubernetes/pki";
@@ -63,9 +63,9 @@ pub(super) fn run(
     words: &[&str],
     parsed: &KubeadmArgs<'_>,
     ctx: &MachineContext<'_>,
-) -> Result<ToolResult, String> {
+) -> Result<ToolResult, Printout> {
     if ctx.info.master_index.is_none() {
-        return Err(declined!("init phases are simulated only on a master").to_owned());
+        return Err(declined!("init phases are simulated only on a master"));
     }
     let info = &settings::of_arguments(parsed, ctx.rng.clone(), ctx)?;
     let mut runner = PhaseRunner::new(info, parsed, ctx);
@@ -87,15 +87,15 @@ pub(super) fn run(
         [
             name @ ("certs" | "kubeconfig" | "control-plane" | "etcd" | "upload-config" | "addon"),
         ] => {
-            return Err(unknown_command(None, &format!("kubeadm init phase {name}")));
+            return Err(unknown_command(None, &format!("kubeadm init phase {name}")).into());
         }
         [
             "kubelet-finalize" | "mark-control-plane" | "show-join-command" | "wait-control-plane",
             ..,
         ] => {
-            return Err(not_simulated(parsed));
+            return Err(not_simulated(parsed).into());
         }
-        ref other => return Err(unknown_command(other.first(), "kubeadm init phase")),
+        ref other => return Err(unknown_command(other.first(), "kubeadm init phase").into()),
     }
     Ok(runner.finish(match parsed.value("kubernetes-version") {
         Some(_) => Script::default(),
@@ -137,7 +137,7 @@ impl<'a, 'b> PhaseRunner<'a, 'b> {
     }
 
     /// Runs all phases that write files.
-    pub(super) fn write_all(mut self) -> Result<Self, String> {
+    pub(super) fn write_all(mut self) -> Result<Self, Printout> {
         // The kubelet and etcd would write these themselves.
         let state = self.files.iter().filter(|(path, _)| path.starts_with("/var/"));
         let state = state.filter(|_| self.dry_run_dir.is_none());
@@ -191,7 +191,7 @@ impl<'a, 'b> PhaseRunner<'a, 'b> {
         self.put(&format!("{MANIFESTS}/etcd.yaml"));
     }
 
-    fn certificates(&mut self, part: &str) -> Result<(), String> {
+    fn certificates(&mut self, part: &str) -> Result<(), Printout> {
         if part == "all" {
             self.print(&format!("[certs] Using certificateDir folder \"{PKI}\"\n"));
         }
@@ -220,7 +220,7 @@ impl<'a, 'b> PhaseRunner<'a, 'b> {
                 self.put(&format!("{PKI}/sa.pub"));
             }
         } else if chosen.count() == 0 {
-            return Err(unknown_command(Some(&part), "kubeadm init phase certs"));
+            return Err(unknown_command(Some(&part), "kubeadm init phase certs").into());
         }
         Ok(())
     }
@@ -239,11 +239,11 @@ impl<'a, 'b> PhaseRunner<'a, 'b> {
         }
     }
 
-    fn kubeconfigs(&mut self, part: &str) -> Result<(), String> {
+    fn kubeconfigs(&mut self, part: &str) -> Result<(), Printout> {
         if part == "all" {
             self.print("[kubeconfig] Using kubeconfig folder \"/etc/kubernetes\"\n");
         } else if !KUBECONFIGS.contains(&part) {
-            return Err(unknown_command(Some(&part), "kubeadm init phase kubeconfig"));
+            return Err(unknown_command(Some(&part), "kubeadm init phase kubeconfig").into());
         }
         for name in KUBECONFIGS.into_iter().filter(|name| part == "all" || part == *name) {
             let path = format!("/etc/kubernetes/{name}.conf");
@@ -260,11 +260,11 @@ impl<'a, 'b> PhaseRunner<'a, 'b> {
         Ok(())
     }
 
-    fn manifests(&mut self, part: &str) -> Result<(), String> {
+    fn manifests(&mut self, part: &str) -> Result<(), Printout> {
         if part == "all" {
             self.print(&format!("[control-plane] Using manifest folder \"{MANIFESTS}\"\n"));
         } else if !COMPONENTS.contains(&part) {
-            return Err(unknown_command(Some(&part), "kubeadm init phase control-plane"));
+            return Err(unknown_command(Some(&part), "kubeadm init phase control-plane").into());
         }
         for name in COMPONENTS.into_iter().filter(|name| part == "all" || part == *name) {
             self.print(&format!(

@@ -11,7 +11,7 @@ use super::{
 };
 use crate::MANIFESTS;
 use crate::tools::Unit;
-use orrery_sim::Duration;
+use orrery_sim::{Duration, Printout};
 
 const PHASES: &str = "preflight remove-etcd-member cleanup-node";
 const ETCD_DATA_DIR: &str = "/var/lib/etcd";
@@ -36,7 +36,7 @@ pub(super) fn run(
     words: &[&str],
     parsed: &KubeadmArgs<'_>,
     ctx: &MachineContext<'_>,
-) -> Result<ToolResult, String> {
+) -> Result<ToolResult, Printout> {
     parsed.check_skipped(PHASES, "")?;
     let is_dry = parsed.has("dry-run");
     match words {
@@ -50,7 +50,7 @@ pub(super) fn run(
             }
             Ok(script.print(CLOSING_OUTPUT).finish())
         }
-        ["phase"] => Err(unknown_command(None, "kubeadm reset phase")),
+        ["phase"] => Err(unknown_command(None, "kubeadm reset phase").into()),
         ["phase", "preflight"] => Ok(confirm(Script::default(), parsed, ctx).finish()),
         ["phase", "remove-etcd-member"] if is_dry => Ok(ToolResult::stdout(format!(
             "[dryrun] Would remove the etcd member on this node from the etcd cluster\n[dryrun] Would \
@@ -58,8 +58,8 @@ pub(super) fn run(
         ))),
         ["phase", "remove-etcd-member"] => Ok(remove_etcd_member(ctx)),
         ["phase", "cleanup-node"] => Ok(cleanup_node(parsed, ctx)),
-        ["phase", other, ..] => Err(unknown_command(Some(other), "kubeadm reset phase")),
-        [other, ..] => Err(unknown_command(Some(other), "kubeadm reset")),
+        ["phase", other, ..] => Err(unknown_command(Some(other), "kubeadm reset phase").into()),
+        [other, ..] => Err(unknown_command(Some(other), "kubeadm reset").into()),
     }
 }
 

@@ -5,7 +5,7 @@
 //! waits.
 
 use super::{KubeadmArgs, ToolResult};
-use orrery_sim::Duration;
+use orrery_sim::{Duration, Printout};
 
 /// The kubeconfig that kubeadm uses on a master.
 pub(super) const ADMIN_CONF: &str = "/etc/kubernetes/admin.conf";
@@ -35,9 +35,10 @@ impl Script {
     }
 
     /// Prints `text` verbatim to stderr.
-    pub(super) fn eprint(mut self, text: &str) -> Self {
+    pub(super) fn eprint(mut self, text: impl Into<Printout>) -> Self {
+        let text: Printout = text.into();
         if !text.is_empty() {
-            self.0 += &format!("printf %s {} >&2\n", shell_quote(text));
+            self.0 += &orrery_userland::shell::eprint_command(&text);
         }
         self
     }
@@ -104,8 +105,8 @@ impl Script {
     }
 
     /// Prints a fatal error in kubeadm's format and exits with 1.
-    pub(super) fn fail(self, reason: &str) -> Self {
-        self.eprint(&super::format_error(reason)).run("exit 1")
+    pub(super) fn fail(self, reason: impl Into<Printout>) -> Self {
+        self.eprint(super::format_error(reason.into())).run("exit 1")
     }
 
     /// Returns a tool result that runs this script.

@@ -12,7 +12,7 @@ use crate::kubeadm::{default_token_options, document, initial_token, merged, par
 use crate::{Authority, Installation, MachineInfo, is_release};
 use orrery_api::bootstrap::{Terms, Token};
 use orrery_api::{Resource, Str, Value, parse_duration, quote};
-use orrery_sim::{Duration, Rng, declined, format_declined};
+use orrery_sim::{Duration, Printout, Rng, declined};
 
 pub(super) const INIT_DEFAULTS: &str = include_str!("init-defaults.yaml");
 /// Flags, and the keys of the ClusterConfiguration that they set.
@@ -68,7 +68,7 @@ pub(super) fn of_cluster(parsed: &KubeadmArgs<'_>, ctx: &MachineContext<'_>) -> 
 pub(super) fn of_file_or_cluster(
     parsed: &KubeadmArgs<'_>,
     ctx: &MachineContext<'_>,
-) -> Result<MachineInfo, String> {
+) -> Result<MachineInfo, Printout> {
     match parsed.value("config") {
         Some(_) => of_arguments(parsed, ctx.rng.clone(), ctx),
         None => Ok(of_cluster(parsed, ctx)),
@@ -80,7 +80,7 @@ pub(super) fn of_arguments(
     parsed: &KubeadmArgs<'_>,
     keys: Rng,
     ctx: &MachineContext<'_>,
-) -> Result<MachineInfo, String> {
+) -> Result<MachineInfo, Printout> {
     let address = match parsed.value("apiserver-advertise-address") {
         None | Some("0.0.0.0" | "") => ctx.ip.as_str(),
         Some(address) => advertised(address)?,
@@ -108,7 +108,10 @@ pub(super) fn of_arguments(
 }
 
 /// Refuses valid settings with which the simulation cannot run a cluster.
-pub(super) fn check_simulated(info: &MachineInfo, ctx: &MachineContext<'_>) -> Result<(), String> {
+pub(super) fn check_simulated(
+    info: &MachineInfo,
+    ctx: &MachineContext<'_>,
+) -> Result<(), Printout> {
     let Some(it) = &info.installation else { return Ok(()) };
     let mode = it.proxy.at("mode").text();
     let balancer = &info.balancer_ip;
@@ -133,27 +136,27 @@ pub(super) fn check_simulated(info: &MachineInfo, ctx: &MachineContext<'_>) -> R
     } else {
         return Ok(());
     };
-    Err(format_declined!("{subject} is not simulated"))
+    Err(declined!("{subject} is not simulated"))
 }
 
-fn advertised(address: &str) -> Result<&str, String> {
+fn advertised(address: &str) -> Result<&str, Printout> {
     match address.parse::<IpAddr>() {
         Err(_) => Err(format!(
             "couldn't use \"{address}\" as \"apiserver-advertise-address\", must be ipv4 or ipv6 \
              address"
-        )),
-        Ok(ip) if ip.is_ipv6() => {
-            Err(declined!("an IPv6 advertise address is not simulated").to_owned())
-        }
+        )
+        .into()),
+        Ok(ip) if ip.is_ipv6() => Err(declined!("an IPv6 advertise address is not simulated")),
         Ok(ip) if ip.is_loopback() => {
-            Err(format!("cannot use {} as the bind address for the API Server", quote(address)))
+            Err(format!("cannot use {} as the bind address for the API Server", quote(address))
+                .into())
         }
         Ok(_) => Ok(address),
     }
 }
 
 /// Returns the validated ClusterConfiguration with its defaults.
-fn cluster(parsed: &KubeadmArgs<'_>, ctx: &MachineContext<'_>) -> Result<Value, String> {
+fn cluster(parsed: &KubeadmArgs<'_>, ctx: &MachineContext<'_>) -> Result<Value, Printout> {
     let mut cluster = merged(default_cluster(), parsed.document("ClusterConfiguration"));
     for (flag, path) in KEYS {
         if let Some(value) = parsed.value(flag).filter(|it| !it.is_empty()) {
@@ -172,7 +175,7 @@ fn cluster(parsed: &KubeadmArgs<'_>, ctx: &MachineContext<'_>) -> Result<Value, 
     if let Some(name) = names.iter().find(|it| !is_name(it.trim_start_matches("*."), ".-")) {
         let reason =
             "altname is not a valid IP address, DNS label or a DNS label with subdomain wildcards";
-        return Err(invalid("apiServer.certSANs", name, reason));
+        return Err(invalid("apiServer.certSANs", name, reason).into());
     }
     if !names.is_empty() {
         *cluster.entry_path(&["apiServer", "certSANs"]) =
@@ -187,7 +190,7 @@ fn cluster(parsed: &KubeadmArgs<'_>, ctx: &MachineContext<'_>) -> Result<Value, 
         ("imageRepository", ".-_:/", "invalid image repository format"),
     ] {
         if !is_name(cluster.at(key).text(), extra) {
-            return Err(invalid(key, cluster.at(key).text(), reason));
+            return Err(invalid(key, cluster.at(key).text(), reason).into());
         }
     }
     for key in ["caCertificateValidityPeriod", "certificateValidityPeriod"] {
@@ -197,7 +200,7 @@ fn cluster(parsed: &KubeadmArgs<'_>, ctx: &MachineContext<'_>) -> Result<Value, 
     Ok(cluster)
 }
 
-fn check_subnets(networking: &Value) -> Result<(), String> {
+fn check_subnets(networking: &Value) -> Result<(), Printout> {
     for key in ["serviceSubnet", "podSubnet"] {
         let text = networking.at(key).text();
         let reason = match (key, parse_cidr(text)) {
@@ -223,7 +226,7 @@ fn check_subnets(networking: &Value) -> Result<(), String> {
             }
             _ => continue,
         };
-        return Err(invalid(&format!("networking.{key}"), text, &reason));
+        return Err(invalid(&format!("networking.{key}"), text, &reason).into());
     }
     Ok(())
 }
@@ -233,7 +236,7 @@ fn tokens(
     parsed: &KubeadmArgs<'_>,
     generated: Token,
     ctx: &MachineContext<'_>,
-) -> Result<Vec<(Token, Terms)>, String> {
+) -> Result<Vec<(Token, Terms)>, Printout> {
     let flag = |name| parsed.value(name).map(Value::from).unwrap_or_default();
     let from_flags = [Value::map([("token", flag("token")), ("ttl", flag("token-ttl"))])];
     let listed = parsed.document("InitConfiguration").at("bootstrapTokens").items();

@@ -14,7 +14,7 @@ use crate::tools::text::columns;
 use orrery_api::bootstrap::{self, Terms, Token};
 use orrery_api::{Resource, Timestamp, quote};
 use orrery_pki::der::{self, tag};
-use orrery_sim::Duration;
+use orrery_sim::{Duration, Printout};
 
 const PATTERN: &str = "\\\\A([a-z0-9]{6})\\\\.([a-z0-9]{16})\\\\z";
 const ID_PATTERN: &str = "\\\\A([a-z0-9]{6})\\\\z";
@@ -24,20 +24,20 @@ pub(super) fn run(
     words: &[&str],
     parsed: &KubeadmArgs<'_>,
     ctx: &MachineContext<'_>,
-) -> Result<ToolResult, String> {
+) -> Result<ToolResult, Printout> {
     match words {
         ["generate", ..] => Ok(ToolResult::stdout(format!("{}\n", random(ctx)))),
         ["create", rest @ ..] => create(rest, parsed, ctx),
         ["list", ..] => list(ctx),
         ["delete", rest @ ..] => delete(rest, parsed, ctx),
-        other => Err(unknown_command(other.first(), "kubeadm token")),
+        other => Err(unknown_command(other.first(), "kubeadm token").into()),
     }
 }
 
 /// Parses a token that the user chose.
-pub(super) fn parse_token(text: &str) -> Result<Token, String> {
+pub(super) fn parse_token(text: &str) -> Result<Token, Printout> {
     Token::parse(text).ok_or_else(|| {
-        format!("the bootstrap token {} was not of the form \"{PATTERN}\"", quote(text))
+        format!("the bootstrap token {} was not of the form \"{PATTERN}\"", quote(text)).into()
     })
 }
 
@@ -60,7 +60,7 @@ fn client_error(ctx: &MachineContext<'_>) -> Option<String> {
 }
 
 /// Parses a duration such as `24h0m0s`. As a TTL, zero means that the token never expires.
-pub(super) fn parse_duration_flag(text: &str, flag: &str) -> Result<Duration, String> {
+pub(super) fn parse_duration_flag(text: &str, flag: &str) -> Result<Duration, Printout> {
     let invalid = || {
         format!(
             "invalid argument {} for \"--{flag}\" flag: time: invalid duration {0}",
@@ -77,7 +77,7 @@ pub(super) fn parse_duration_flag(text: &str, flag: &str) -> Result<Duration, St
             Some('h') => 3_600,
             Some('m') => 60,
             Some('s') => 1,
-            _ => return Err(invalid()),
+            _ => return Err(invalid().into()),
         };
         seconds = seconds.saturating_add(number.saturating_mul(length));
         rest = &rest[digits + 1..];
@@ -90,23 +90,23 @@ fn create(
     words: &[&str],
     parsed: &KubeadmArgs<'_>,
     ctx: &MachineContext<'_>,
-) -> Result<ToolResult, String> {
+) -> Result<ToolResult, Printout> {
     let token = words.first().map_or_else(|| Ok(random(ctx)), |text| parse_token(text))?;
     let options = token_options(parsed, ctx)?;
     if parsed.has("dry-run") {
         return Ok(ToolResult::stdout(format!("{token}\n")));
     }
     if let Some(reason) = client_error(ctx) {
-        return Err(reason);
+        return Err(reason.into());
     }
     let name = bootstrap::name_of(&token.id);
     if get_object(Resource::SECRETS, "kube-system", &name, ctx).is_some() {
-        return Err(format!("a token with id {} already exists", quote(&token.id)));
+        return Err(format!("a token with id {} already exists", quote(&token.id)).into());
     }
     let output = match (parsed.has("print-join-command"), parsed.value("certificate-key")) {
         (false, None) => token.to_string(),
         (false, Some(_)) => {
-            return Err("cannot use --certificate-key without --print-join-command".to_owned());
+            return Err("cannot use --certificate-key without --print-join-command".into());
         }
         (true, None) => join_command(&token, ctx),
         (true, Some(key)) => {
@@ -118,7 +118,7 @@ fn create(
 }
 
 /// Parses and validates `--description`, `--ttl`, `--usages` and `--groups`.
-fn token_options(parsed: &KubeadmArgs<'_>, ctx: &MachineContext<'_>) -> Result<Terms, String> {
+fn token_options(parsed: &KubeadmArgs<'_>, ctx: &MachineContext<'_>) -> Result<Terms, Printout> {
     let mut options = default_token_options(ctx.now);
     options.description = parsed.value("description").unwrap_or_default().to_owned();
     if let Some(text) = parsed.value("ttl") {
@@ -135,7 +135,7 @@ fn token_options(parsed: &KubeadmArgs<'_>, ctx: &MachineContext<'_>) -> Result<T
             return Err(format!(
                 "bootstrapTokens.usages: Invalid value: {}: the usages are signing and authentication",
                 quote(invalid)
-            ));
+            ).into());
         }
     }
     if parsed.value("groups").is_some() {
@@ -147,7 +147,7 @@ fn token_options(parsed: &KubeadmArgs<'_>, ctx: &MachineContext<'_>) -> Result<T
                 "bootstrapTokens.groups: Invalid value: {}: bootstrap group {0} is invalid (must match \
                  \\Asystem:bootstrappers:[a-z0-9:-]{{0,255}}[a-z0-9]\\z)",
                 quote(invalid)
-            ));
+            ).into());
         }
     }
     Ok(options)
@@ -177,9 +177,9 @@ pub(super) fn ca_cert_hash(info: &crate::MachineInfo) -> String {
     format!("sha256:{digits}")
 }
 
-fn list(ctx: &MachineContext<'_>) -> Result<ToolResult, String> {
+fn list(ctx: &MachineContext<'_>) -> Result<ToolResult, Printout> {
     if let Some(reason) = client_error(ctx) {
-        return Err(reason);
+        return Err(reason.into());
     }
     let secrets = (ctx.objects)(Resource::SECRETS).into_iter().flat_map(|all| all.iter());
     let tokens = secrets.filter_map(|secret| {
@@ -217,15 +217,16 @@ fn delete(
     words: &[&str],
     parsed: &KubeadmArgs<'_>,
     ctx: &MachineContext<'_>,
-) -> Result<ToolResult, String> {
+) -> Result<ToolResult, Printout> {
     if words.is_empty() {
         return Err(format!(
             "missing argument; 'token delete' is missing token of form \"{PATTERN}\" or \
              \"{ID_PATTERN}\""
-        ));
+        )
+        .into());
     }
     if let Some(reason) = client_error(ctx) {
-        return Err(reason);
+        return Err(reason.into());
     }
     let mut script = Script::default();
     for &arg in words {
@@ -237,7 +238,8 @@ fn delete(
             None => {
                 return Err(format!(
                     "given token didn't match pattern \"{PATTERN}\" or \"{ID_PATTERN}\""
-                ));
+                )
+                .into());
             }
         };
         let name = bootstrap::name_of(&id);

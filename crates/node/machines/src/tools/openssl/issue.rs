@@ -173,7 +173,7 @@ fn show(args: &Args<'_>, ctx: &MachineContext<'_>) -> ToolResult {
     let mut result = ToolResult::default();
     if args.has("verify") {
         let message = "Certificate request self-signature verify OK\n".to_owned();
-        result.output.push((Stream::Err, message));
+        result.output.push((Stream::Err, message.into()));
     }
     let mut out = String::new();
     if args.has("text") {
@@ -187,7 +187,7 @@ fn show(args: &Args<'_>, ctx: &MachineContext<'_>) -> ToolResult {
     if !args.has("noout") {
         out += &text;
     }
-    result.output.push((Stream::Out, out));
+    result.output.push((Stream::Out, out.into()));
     result
 }
 
@@ -333,7 +333,7 @@ pub(super) fn sign(args: &Args<'_>, ctx: &MachineContext<'_>) -> ToolResult {
         }
     };
     let mut result = super::write_output(args, ctx, pem);
-    result.output.insert(0, (Stream::Err, message));
+    result.output.insert(0, (Stream::Err, message.into()));
     result
 }
 
@@ -396,7 +396,7 @@ pub(super) fn verify(args: &Args<'_>, ctx: &MachineContext<'_>) -> ToolResult {
         let matches_by_name_only = issuer_matches && tbs_field(&text, 7).is_none();
         let reason = match (is_signed, expired) {
             (true, false) => {
-                result.output.push((Stream::Out, format!("{file}: OK\n")));
+                result.output.push((Stream::Out, format!("{file}: OK\n").into()));
                 continue;
             }
             (true, true) => "error 10 at 0 depth lookup: certificate has expired",
@@ -407,7 +407,7 @@ pub(super) fn verify(args: &Args<'_>, ctx: &MachineContext<'_>) -> ToolResult {
         if !is_signed && matches_by_name_only {
             text.extend(BAD_SIGNATURE.map(|line| format!("40070D43A67F0000:error:{line}:\n")));
         }
-        result.output.push((Stream::Err, text));
+        result.output.push((Stream::Err, text.into()));
         result.code = 2;
     }
     result

@@ -16,7 +16,7 @@ use super::{MachineContext, ToolResult};
 use crate::Certificate;
 use orrery_api::{Str, Timestamp};
 use orrery_pki::der;
-use orrery_sim::{Time, format_declined};
+use orrery_sim::{Time, declined};
 use orrery_userland::Stream;
 use orrery_userland::getopt::{Args, Style, Syntax};
 
@@ -87,9 +87,7 @@ pub(super) fn openssl(args: &[&str], ctx: &MachineContext<'_>) -> ToolResult {
             ToolResult::stdout("OpenSSL 3.0.16 11 Feb 2025 (Library: OpenSSL 3.0.16 11 Feb 2025)\n")
         }
         "x509" => x509(&args, ctx),
-        other => {
-            ToolResult::failed(1, format_declined!("openssl {other}: this is not simulated\n"))
-        }
+        other => ToolResult::failed(1, declined!("openssl {other}: this is not simulated\n")),
     }
 }
 
@@ -195,6 +193,6 @@ fn x509(args: &Args<'_>, ctx: &MachineContext<'_>) -> ToolResult {
     if !args.has("noout") {
         out += &text;
     }
-    result.output.push((Stream::Out, out));
+    result.output.push((Stream::Out, out.into()));
     result
 }

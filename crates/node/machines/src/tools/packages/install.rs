@@ -3,7 +3,7 @@
 use super::save;
 use crate::packages::{Package, available, files_of, installed, parse_version};
 use crate::tools::{Effect, MachineContext, ToolResult, Unit};
-use orrery_sim::{Duration, format_declined};
+use orrery_sim::{Duration, Printout, declined};
 use orrery_userland::getopt::Args;
 use orrery_userland::{Stream, glob};
 
@@ -27,8 +27,8 @@ const DEPENDENCIES: [(&str, &str); 7] = [
 const INSTALL_TIME: Duration = Duration::from_secs(2);
 
 /// Returns a failure with this stdout and stderr, and exit code 100.
-fn failure(output: &str, error: &str) -> ToolResult {
-    let output = vec![(Stream::Out, output.to_owned()), (Stream::Err, error.to_owned())];
+fn failure(output: &str, error: impl Into<Printout>) -> ToolResult {
+    let output = vec![(Stream::Out, output.into()), (Stream::Err, error.into())];
     ToolResult { output, code: 100, ..ToolResult::default() }
 }
 
@@ -76,16 +76,15 @@ pub(super) fn install(specs: &[&str], args: &Args<'_>, ctx: &MachineContext<'_>)
         is_named(name) && current(name).is_none() && current(needed).is_none()
     });
     let mut out = READING_LISTS.to_owned();
-    let mut notes = String::new();
+    let mut notes = Printout::default();
     let mut chosen = Vec::<Package>::new();
     let mut found = 0;
     for spec in specs.iter().chain(needed.map(|(_, needed)| needed)) {
         let wanted = match resolve(spec, ctx) {
             Ok(Some(wanted)) => wanted,
             Ok(None) => {
-                notes += &format_declined!(
-                    "W: The package {spec} is not simulated, and is not installed.\n"
-                );
+                notes +=
+                    declined!("W: The package {spec} is not simulated, and is not installed.\n");
                 continue;
             }
             Err(error) => return failure(&out, &error),

@@ -11,7 +11,7 @@ use crate::packages::{self, Package, STATUS, available, format_status, installed
 use crate::runtime;
 use orrery_kubelet::cri::Engine;
 use orrery_sim::support::Table;
-use orrery_sim::{SharedSort, format_declined};
+use orrery_sim::{SharedSort, declined};
 use orrery_userland::getopt::{Args, Flags, Style};
 use orrery_userland::glob;
 
@@ -57,7 +57,7 @@ pub(super) fn run(name: &str, args: &[&str], ctx: &MachineContext<'_>) -> ToolRe
 
 fn not_simulated(name: &str, args: &[&str]) -> ToolResult {
     let command = [&[name], args].concat().join(" ");
-    ToolResult::failed(1, format_declined!("{command}: this is not simulated\n"))
+    ToolResult::failed(1, declined!("{command}: this is not simulated\n"))
 }
 
 /// Runs a tool of which only a few command lines are simulated.

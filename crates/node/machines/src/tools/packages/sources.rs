@@ -6,7 +6,7 @@ use crate::manifest::read_text_files;
 use crate::packages::{DOCKER_URL, KUBERNETES_SIGNER, KUBERNETES_URL, LISTS, RELEASES, list_path};
 use crate::tools::kubeadm::shell_quote;
 use crate::tools::{Effect, MachineContext, ToolResult};
-use orrery_sim::{Duration, format_declined};
+use orrery_sim::{Duration, Printout, declined};
 use orrery_userland::Stream;
 use orrery_userland::files::Entry;
 use orrery_userland::getopt::Args;
@@ -67,7 +67,7 @@ fn read(ctx: &MachineContext<'_>) -> Result<Vec<Source>, String> {
 }
 
 /// Returns apt's error if it cannot fetch or verify a repository's package list.
-fn fetch_error(source: &Source, ctx: &MachineContext<'_>) -> Option<String> {
+fn fetch_error(source: &Source, ctx: &MachineContext<'_>) -> Option<Printout> {
     let url = source.url.trim_end_matches('/');
     let suite = source.suite.trim_end_matches('/');
     let minor = url.strip_prefix(KUBERNETES_URL).and_then(|it| it.strip_suffix("/deb"));
@@ -79,12 +79,15 @@ fn fetch_error(source: &Source, ctx: &MachineContext<'_>) -> Option<String> {
         }
         None if url == DOCKER_URL && suite == "bookworm" => ("docker.com", "7EA0A9C3F273FCD8"),
         None if is_gone || url.contains("docker.com/linux/ubuntu") && suite == "bookworm" => {
-            return Some(format!(
-                "E: The repository '{url} {suite} Release' does not have a Release file.\n"
-            ));
+            return Some(
+                format!(
+                    "E: The repository '{url} {suite} Release' does not have a Release file.\n"
+                )
+                .into(),
+            );
         }
         _ => {
-            return Some(format_declined!(
+            return Some(declined!(
                 "E: The repository '{url}' is not simulated. The machine runs Debian 12, and \
                  pkgs.k8s.io has v{} to v{}.\n",
                 RELEASES[0].0,
@@ -102,6 +105,7 @@ fn fetch_error(source: &Source, ctx: &MachineContext<'_>) -> Option<String> {
              because the public key is not available: NO_PUBKEY {key_id}\nE: The repository \
              '{url} {suite} InRelease' is not signed.\n"
         )
+        .into()
     })
 }
 
@@ -112,7 +116,7 @@ pub(super) fn update(ctx: &MachineContext<'_>) -> ToolResult {
         Err(error) => return ToolResult::failed(100, error),
     };
     let mut out = String::new();
-    let mut errors = String::new();
+    let mut errors = Printout::default();
     let mut effects = vec![Effect::Remove(LISTS.to_owned())];
     for (source, number) in sources.iter().zip(1..) {
         let list = list_path(&source.url);
@@ -126,11 +130,13 @@ pub(super) fn update(ctx: &MachineContext<'_>) -> ToolResult {
         let suite = source.suite.trim_end_matches('/');
         out += &format!("{verb}:{number} {url} {suite} InRelease\n");
         effects.extend(error.is_none().then(|| Effect::Put(list.into(), Entry::text(""))));
-        errors.extend(error);
+        errors += error.unwrap_or_default();
     }
     let code = if errors.is_empty() { 0 } else { 100 };
-    let output =
-        vec![(Stream::Out, out + "Reading package lists... Done\n"), (Stream::Err, errors)];
+    let output = vec![
+        (Stream::Out, Printout::from(out) + "Reading package lists... Done\n"),
+        (Stream::Err, errors),
+    ];
     ToolResult {
         output,
         code,

@@ -19,7 +19,7 @@ use crate::files::Files;
 use crate::{BYTES_MAX, ProgramState, Stream};
 use orrery_api::{HttpResponse, Str};
 use orrery_sim::budget::Exceeded;
-use orrery_sim::{Duration, Time, declined, format_declined};
+use orrery_sim::{Duration, Printout, Time, declined, wrap};
 
 const DATA_FLAGS: &str = "d|data|data-ascii|data-binary|data-raw|data-urlencode|json";
 const TRY_HELP: &str = "curl: try 'curl --help' or 'curl --manual' for more information\n";
@@ -30,7 +30,7 @@ const CERTIFICATE_HELP: &str = "More details here: https://curl.se/docs/sslcerts
     page mentioned above.\n";
 
 /// An exit code with its message.
-type Failure = (i32, String);
+type Failure = (i32, Printout);
 
 /// Derives the request from the flags, and reads the files that they name.
 pub(super) fn configure(
@@ -44,10 +44,7 @@ pub(super) fn configure(
     check_values(command)?;
     let is_default = |name: &str| name == "eth0" || env.is_none_or(|env| env.address == name);
     if !command.value("interface").is_none_or(is_default) {
-        return Err(failed(
-            declined!("curl: a source other than eth0 is not simulated\n").to_owned(),
-            2,
-        ));
+        return Err(failed(declined!("curl: a source other than eth0 is not simulated\n"), 2));
     }
     if let Some(env) = env {
         read_files(command, env)?;
@@ -102,7 +99,7 @@ pub(super) fn configure(
 /// Checks the values of the flags, and expands the patterns in the URLs.
 fn check_values(command: &mut FetchArgs) -> Result<(), ProgramState> {
     const NUMBERS: &str = "m|connect-timeout|max-redirs|retry|retry-delay|retry-max-time";
-    let fail = |code, text: &str| failed(error_text(command, &(code, text.to_owned())), code);
+    let fail = |code, text: &str| failed(error_text(command, &(code, text.into())), code);
     if let Some((name, _)) = command.flags(NUMBERS).iter().find(|it| it.1.parse::<f64>().is_err()) {
         let dashes = &"--"[..name.len().min(2)];
         let problem = "expected a proper numerical parameter";
@@ -124,7 +121,8 @@ fn check_values(command: &mut FetchArgs) -> Result<(), ProgramState> {
         return Err(fail(1, "Protocol \"http\" not supported or disabled in libcurl"));
     }
     if !command.has("g") {
-        let urls = url::expand(&command.urls).map_err(|problem| fail(3, &problem))?;
+        let urls = url::expand(&command.urls)
+            .map_err(|problem| failed(error_text(command, &(3, problem)), 3))?;
         (command.is_one_pattern, command.urls) = (command.urls.len() == 1, urls);
     }
     Ok(())
@@ -168,7 +166,7 @@ fn read_file(name: &str, env: ClientEnv<'_>, bytes: &mut usize) -> Result<Str, P
     };
     *bytes += text.len();
     if *bytes > BYTES_MAX {
-        Err(failed(format!("curl: {}\n", Exceeded::Bytes), 2))
+        Err(failed(Printout::from("curl: ") + Exceeded::Bytes + "\n", 2))
     } else {
         Ok(text)
     }
@@ -203,21 +201,21 @@ fn read_data(command: &FetchArgs, env: Option<ClientEnv<'_>>) -> Result<String, 
 }
 
 /// Returns the text that curl prints for a failure.
-fn error_text(command: &FetchArgs, (code, message): &Failure) -> String {
+fn error_text(command: &FetchArgs, (code, message): &Failure) -> Printout {
     if command.has("s|silent") && !command.has("S|show-error") {
-        return String::new();
+        return Printout::default();
     }
-    format!("curl: ({code}) {message}\n{}", if *code == 60 { CERTIFICATE_HELP } else { "" })
+    wrap!(message, "curl: ({code}) {message}\n{}", if *code == 60 { CERTIFICATE_HELP } else { "" })
 }
 
 /// Returns the message and exit code for a URL that is missing or invalid.
-pub(super) fn url_error(url: Option<&Str>) -> (String, i32) {
+pub(super) fn url_error(url: Option<&Str>) -> (Printout, i32) {
     match url.map(|url| url.split_once("://")) {
-        None => (format!("curl: (2) no URL specified\n{TRY_HELP}"), 2),
+        None => (format!("curl: (2) no URL specified\n{TRY_HELP}").into(), 2),
         Some(Some((scheme, _))) if !matches!(scheme, "http" | "https") => {
-            (format_declined!("curl: (1) Protocol \"{scheme}\" is not simulated\n"), 1)
+            (declined!("curl: (1) Protocol \"{scheme}\" is not simulated\n"), 1)
         }
-        Some(_) => ("curl: (3) URL using bad/illegal format or missing URL\n".to_owned(), 3),
+        Some(_) => ("curl: (3) URL using bad/illegal format or missing URL\n".into(), 3),
     }
 }
 
@@ -252,17 +250,17 @@ pub(super) fn report(
     let response = received.ok();
     let (code, message) = match outcome {
         Ok(Some(next)) => return Next::Request(NetRequest::Http(next.into())),
-        Ok(None) => (0, String::new()),
+        Ok(None) => (0, Printout::default()),
         Err((code, message)) => {
-            report.trace(&format!("* {message}\n* Closing connection 0\n"));
-            report.error(error_text(command, &(code, message.clone())));
+            report.trace(&format!("* {}\n* Closing connection 0\n", message.as_str()));
+            report.error(error_text(command, &(code, message.clone())).into());
             (code, message)
         }
     };
     if let Some(delay) = report.retry_delay(code, response.map_or(0, |(_, it)| it.code)) {
         return fetch.retry(now, delay);
     }
-    write_out(fetch, (response, code, &message), now, report.output);
+    write_out(fetch, (response, code, message.as_str()), now, report.output);
     if let Some((name, jar)) = command.value("c").zip(fetch.jar.as_ref())
         && report.write(name, &jar.to_file(), files).is_err()
     {
@@ -272,14 +270,14 @@ pub(super) fn report(
 }
 
 impl Report<'_> {
-    fn error(&mut self, text: String) {
-        self.output.push((Stream::Err, text));
+    fn error(&mut self, text: Printout) {
+        self.output.push((Stream::Err, text.into()));
     }
 
     /// Prints `text` with `--verbose`.
     fn trace(&mut self, text: &str) {
         if self.command.has("v|verbose") {
-            self.error(text.to_owned());
+            self.error(text.into());
         }
     }
 
@@ -302,7 +300,7 @@ impl Report<'_> {
         | NetResult::BadCertificate(ip, _)
         | NetResult::Response(ip, _)) = result
         else {
-            return Err((6, format!("Could not resolve host: {host}")));
+            return Err((6, format!("Could not resolve host: {host}").into()));
         };
         self.trace(&format!("*   Trying {ip}:{port}...\n"));
         let cannot_connect = |millis| {
@@ -313,25 +311,25 @@ impl Report<'_> {
             let millis = waited.as_millis() + 1;
             let timed_out =
                 timeout.map(|_| format!("Connection timed out after {millis} milliseconds"));
-            return Err((28, timed_out.unwrap_or_else(|| cannot_connect(millis))));
+            return Err((28, timed_out.unwrap_or_else(|| cannot_connect(millis)).into()));
         }
         if let NetResult::NoRoute(_, waited) = result {
             self.trace(&format!("* connect to {ip} port {port} failed: No route to host\n"));
-            return Err((7, cannot_connect(waited.as_millis())));
+            return Err((7, cannot_connect(waited.as_millis()).into()));
         }
         if let NetResult::Refused(_) = result {
             self.trace(&format!("* connect to {ip} port {port} failed: Connection refused\n"));
-            return Err((7, cannot_connect(0)));
+            return Err((7, cannot_connect(0).into()));
         }
         self.trace(&format!("* Connected to {host} ({ip}) port {port} (#0)\n"));
         let response = match result {
             NetResult::Response(_, response) => response,
-            NetResult::Closed(_) => return Err((52, "Empty reply from server".to_owned())),
+            NetResult::Closed(_) => return Err((52, "Empty reply from server".into())),
             NetResult::NoResponse(_, waited) => {
                 let waited = format!("{} milliseconds", waited.as_millis() + 1);
                 return Err((
                     28,
-                    format!("Operation timed out after {waited} with 0 bytes received"),
+                    format!("Operation timed out after {waited} with 0 bytes received").into(),
                 ));
             }
             NetResult::BadCertificate(_, error) => return Err(tls_failure(*error, host)),
@@ -378,9 +376,7 @@ impl Report<'_> {
         let index = if command.is_one_pattern { 0 } else { fetch.url_index };
         let name = match command.flags("o|output|O|remote-name").get(index) {
             Some(("o" | "output", name)) => name,
-            Some(_) => {
-                fetch.remote_name().ok_or((23, "Remote file name has no length".to_owned()))?
-            }
+            Some(_) => fetch.remote_name().ok_or((23, "Remote file name has no length".into()))?,
             None => "-",
         };
         let dir = command.value("output-dir").filter(|_| name != "-");
@@ -390,17 +386,14 @@ impl Report<'_> {
         let limit = command.number("max-redirs").unwrap_or(REDIRECTS_MAX).min(REDIRECTS_MAX);
         match redirect {
             _ if is_error && command.has("f|fail|fail-with-body") => {
-                Err((22, format!("The requested URL returned error: {}", response.code)))
+                Err((22, format!("The requested URL returned error: {}", response.code).into()))
             }
             _ if response.streams => {
-                self.error(
-                    declined!("curl: the rest of a streaming response is not simulated\n")
-                        .to_owned(),
-                );
-                Err((18, "transfer closed with outstanding read data remaining".to_owned()))
+                self.error(declined!("curl: the rest of a streaming response is not simulated\n"));
+                Err((18, "transfer closed with outstanding read data remaining".into()))
             }
             Some(_) if fetch.redirects >= limit => {
-                Err((47, format!("Maximum ({limit}) redirects followed")))
+                Err((47, format!("Maximum ({limit}) redirects followed").into()))
             }
             next => {
                 self.trace(&format!("* Connection #0 to host {} left intact\n", fetch.host));
@@ -415,11 +408,12 @@ impl Report<'_> {
     /// Writes to a file, or to stdout for `-`.
     fn write(&mut self, name: &str, text: &str, files: &mut dyn Files) -> Result<(), Failure> {
         match name {
-            "-" | "/dev/stdout" => self.output.push((Stream::Out, text.to_owned())),
-            "/dev/stderr" => self.error(text.to_owned()),
-            _ => self.command.save(name, text, files).map_err(|error| {
-                (23, format!("Failed to open the file {name}: {}", error.message()))
-            })?,
+            "-" | "/dev/stdout" => self.output.push((Stream::Out, text.into())),
+            "/dev/stderr" => self.error(text.into()),
+            _ => self
+                .command
+                .save(name, text, files)
+                .map_err(|error| (23, wrap!(error, "Failed to open the file {name}: {error}")))?,
         }
         Ok(())
     }
@@ -446,7 +440,7 @@ impl Report<'_> {
         if !command.has("s|silent") {
             self.error(format!(
                 "Warning: Problem {problem}. Will retry in {seconds} seconds. {left} retries left.\n"
-            ));
+            ).into());
         }
         Some(Duration::from_secs(seconds.into()))
     }

@@ -18,7 +18,7 @@ pub(super) fn check_tls_files(command: &FetchArgs, env: ClientEnv<'_>) -> Result
     if let Some(name) = command.value("E|cert") {
         let certificate = &command.tls_files.certificate;
         if !is_certificate(certificate) {
-            return Err((58, format!("could not load PEM client certificate from {name}")));
+            return Err((58, format!("could not load PEM client certificate from {name}").into()));
         }
         let name = command.value("key").unwrap_or(name);
         let is_own = |text: Str| {
@@ -26,19 +26,20 @@ pub(super) fn check_tls_files(command: &FetchArgs, env: ClientEnv<'_>) -> Result
                 && !key::is_of_other(&text, certificate.as_deref().unwrap_or_default())
         };
         if !env.read(name).is_some_and(is_own) {
-            return Err((58, format!("unable to set private key file: '{name}' type PEM")));
+            return Err((58, format!("unable to set private key file: '{name}' type PEM").into()));
         }
     }
     let name = authorities_file(command, env);
     match name.is_empty() || command.is_insecure || is_certificate(&command.tls_files.authorities) {
         true => Ok(()),
-        false => Err((77, format!("error setting certificate file: {name}"))),
+        false => Err((77, format!("error setting certificate file: {name}").into())),
     }
 }
 
 pub(super) fn tls_failure(error: CertificateError, host: &str) -> Failure {
-    let problem = |reason: &str| (60, format!("SSL certificate problem: {reason}"));
-    let refusal = |code: &str, reason: &str| (35, format!("error:{code}:SSL routines::{reason}"));
+    let problem = |reason: &str| (60, format!("SSL certificate problem: {reason}").into());
+    let refusal =
+        |code: &str, reason: &str| (35, format!("error:{code}:SSL routines::{reason}").into());
     match error {
         CertificateError::UnknownIssuer => problem("unable to get local issuer certificate"),
         CertificateError::SelfSigned => problem("self-signed certificate"),
@@ -47,7 +48,7 @@ pub(super) fn tls_failure(error: CertificateError, host: &str) -> Failure {
         CertificateError::ProtocolVersion => refusal("0A00042E", "tlsv1 alert protocol version"),
         CertificateError::WrongName => {
             let reason = "no alternative certificate subject name matches target host name";
-            (60, format!("SSL: {reason} '{host}'"))
+            (60, format!("SSL: {reason} '{host}'").into())
         }
     }
 }

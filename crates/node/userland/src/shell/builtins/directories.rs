@@ -1,10 +1,11 @@
 //! `cd`, `pushd` and `popd`.
 
 use crate::Stream;
-use crate::files::absolute_path;
+use crate::files::{FsError, absolute_path};
 use crate::process::{Kernel, Process};
 use crate::shell::{Dialect, Var};
 use orrery_api::Str;
+use orrery_sim::wrap;
 
 /// The array of the working directory and the directories that `pushd` has left.
 const STACK: &str = "DIRSTACK";
@@ -25,14 +26,11 @@ impl Process {
         let path = absolute_path(&self.shell.cwd, name);
         let found = kernel.world.entry(&path);
         if !found.as_ref().is_ok_and(|entry| entry.is_dir()) {
-            let reason = match found {
-                Ok(_) => "Not a directory",
-                Err(error) => error.message(),
-            };
+            let reason = found.err().unwrap_or(FsError::NotDir);
             let text = match self.shell.dialect {
-                Dialect::Ash => format!("cd: can't cd to {name}: {reason}"),
-                Dialect::Dash => format!("cd: can't cd to {name}"),
-                _ => format!("cd: {name}: {reason}"),
+                Dialect::Ash => wrap!(reason, "cd: can't cd to {name}: {reason}"),
+                Dialect::Dash => format!("cd: can't cd to {name}").into(),
+                _ => wrap!(reason, "cd: {name}: {reason}"),
             };
             self.print_error(kernel, &text);
             return if self.shell.dialect.is_bash() { 1 } else { 2 };

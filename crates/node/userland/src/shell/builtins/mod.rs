@@ -19,12 +19,25 @@ use crate::process::{Kernel, Process};
 use crate::tools::find_tool;
 use crate::tools::printf::sprintf;
 use orrery_api::Str;
-use orrery_sim::format_declined;
+use orrery_sim::{Printout, declined, wrap};
 
 /// bash builtins whose effect could not be observed, such as that of completion.
 const NO_OPS: [&str; 6] = ["bind", "complete", "compopt", "disown", "enable", "hash"];
 /// bash builtins and keywords that say so when they are used.
 const NOT_SIMULATED: [&str; 5] = ["compgen", "coproc", "dirs", "getopts", "time"];
+
+/// Our own builtin, with which the script of a simulated tool declines something. It
+/// prints both arguments on stderr, and the second one declines.
+const DECLINE: &str = "__decline";
+
+/// Returns the line of a script that prints a text on stderr, with what it declines.
+pub fn eprint_command(text: &Printout) -> String {
+    let quoted = |text: &str| format!("'{}'", text.replace('\'', "'\\''"));
+    match text.split_at_decline() {
+        Some((before, rest)) => format!("{DECLINE} {} {}\n", quoted(before), quoted(rest)),
+        None => format!("printf %s {} >&2\n", quoted(text.as_str())),
+    }
+}
 
 /// Returns whether `work` belongs to a running loop.
 fn is_loop(work: &Work) -> bool {
@@ -64,7 +77,7 @@ impl Process {
             "ulimit" | "umask" => {
                 let run = if name == "ulimit" { Self::ulimit } else { Self::umask };
                 if let Err(reason) = run(self, args, kernel) {
-                    self.print_error(kernel, &format!("{name}: {reason}"));
+                    self.print_error(kernel, wrap!(reason, "{name}: {reason}"));
                     code = if self.shell.dialect == Dialect::Dash { 2 } else { 1 };
                 }
             }
@@ -120,7 +133,7 @@ impl Process {
                 for expression in args {
                     let result = super::arithmetic::evaluate(expression, &mut self.shell);
                     value = result.unwrap_or_else(|reason| {
-                        self.print_error(kernel, &format!("let: {expression}: {reason}"));
+                        self.print_error(kernel, wrap!(reason, "let: {expression}: {reason}"));
                         0
                     });
                 }
@@ -147,15 +160,19 @@ impl Process {
                 self.fg(first, kernel);
                 return true;
             }
+            DECLINE if args.len() == 2 => {
+                let text = Printout::from(args[0].as_str()) + Printout::declined(args[1].as_str());
+                self.report(kernel, Stream::Err, &text);
+            }
             _ if is_bash && NO_OPS.contains(&name) => {}
             _ if NOT_SIMULATED.contains(&name) => {
-                self.print_error(kernel, &format_declined!("{name} is not simulated"));
+                self.print_error(kernel, declined!("{name} is not simulated"));
                 code = 2;
             }
             _ => return false,
         }
         if let Err(reason) = result {
-            self.print_error(kernel, &format!("{name}: {reason}"));
+            self.print_error(kernel, wrap!(reason, "{name}: {reason}"));
             code = 2;
         }
         self.shell.code = code;
@@ -259,7 +276,7 @@ impl Process {
     }
 
     /// Implements `set [OPTION]... [--] [ARGUMENT]...`.
-    fn set_flags(&mut self, args: &[Str], kernel: &mut Kernel<'_>) -> Result<(), String> {
+    fn set_flags(&mut self, args: &[Str], kernel: &mut Kernel<'_>) -> Result<(), Printout> {
         if args.is_empty() {
             let line = |(name, var): (&Str, &Var)| format!("{name}='{}'\n", var.text);
             let text: String = self.shell.vars.iter().map(line).collect();
@@ -318,7 +335,7 @@ impl Process {
                 Some(name) => _ = self.shell.traps.insert(name.into(), handler.into()),
                 // The script goes on, even with `set -e`.
                 None if matches!(*signal, "ERR" | "DEBUG" | "RETURN") => {
-                    self.print_error(kernel, &format_declined!("trap: {signal} is not simulated"))
+                    self.print_error(kernel, declined!("trap: {signal} is not simulated"))
                 }
                 None => {
                     self.print_error(

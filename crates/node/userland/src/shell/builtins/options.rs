@@ -4,7 +4,7 @@ use crate::getopt::{Args, Flags, Style};
 use crate::shell::{Dialect, Shell};
 use orrery_api::Str;
 use orrery_sim::support::{Support, Table};
-use orrery_sim::{declined, format_declined};
+use orrery_sim::{Printout, declined};
 
 const SUPPORT: &str = include_str!("builtins.support");
 
@@ -18,7 +18,11 @@ fn invalid(flag: &str, dialect: Dialect) -> String {
 }
 
 /// Parses the arguments of a builtin. One without a table gets only operands.
-pub(super) fn parse<'a>(name: &str, args: &'a [Str], dialect: Dialect) -> Result<Args<'a>, String> {
+pub(super) fn parse<'a>(
+    name: &str,
+    args: &'a [Str],
+    dialect: Dialect,
+) -> Result<Args<'a>, Printout> {
     let operands: Vec<&str> = args.iter().map(Str::as_str).collect();
     let has_flags = name != "set" && args.first().is_some_and(|first| first.starts_with('-'));
     let Some(table) = has_flags.then(|| Table::find(SUPPORT, name)).flatten() else {
@@ -28,12 +32,13 @@ pub(super) fn parse<'a>(name: &str, args: &'a [Str], dialect: Dialect) -> Result
     let flags = Flags { stops_at_operand: true, ..Flags::new(name, &tables, Style::Gnu) };
     let unknown = |letter: &str| format!("{name}: {}", invalid(&format!("-{letter}"), dialect));
     let parsed = flags.parse(&operands).map_err(|error| {
-        let letter = error.message.split_once("invalid option -- ");
-        letter.map_or_else(|| error.message.clone(), |(_, it)| unknown(it.trim_matches('\'')))
+        let letter = error.message.as_str().split_once("invalid option -- ");
+        letter
+            .map_or_else(|| error.message.clone(), |(_, it)| unknown(it.trim_matches('\'')).into())
     })?;
     let is_posix = |flag: &str| dialect != Dialect::Dash || name != "read" || "pr".contains(flag);
     match parsed.flags.iter().find(|(flag, _)| !is_posix(flag)) {
-        Some((flag, _)) => Err(unknown(flag)),
+        Some((flag, _)) => Err(unknown(flag).into()),
         None => Ok(parsed),
     }
 }
@@ -45,7 +50,7 @@ impl Shell {
         &mut self,
         mut args: &'a [Str],
         own: &str,
-    ) -> Result<(String, &'a [Str]), String> {
+    ) -> Result<(String, &'a [Str]), Printout> {
         let mut given = String::new();
         while let [arg, rest @ ..] = args
             && let Some(letters) = arg.strip_prefix(['-', '+'])
@@ -55,7 +60,7 @@ impl Shell {
                 "" | "-" => break,
                 "-login" | "-norc" | "-noprofile" => continue,
                 _ if letters.starts_with('-') => {
-                    return Err(format_declined!("{arg} is not simulated"));
+                    return Err(declined!("{arg} is not simulated"));
                 }
                 _ => {}
             }
@@ -78,7 +83,7 @@ impl Shell {
         Ok((given, args))
     }
 
-    fn set_option(&mut self, name: &str, is_on: bool) -> Result<(), String> {
+    fn set_option(&mut self, name: &str, is_on: bool) -> Result<(), Printout> {
         let flag = format!("-{}{name}", if name.len() > 1 { "o " } else { "" });
         let entry =
             Table::of(SUPPORT, "set").get(name).ok_or_else(|| invalid(&flag, self.dialect))?;
@@ -90,7 +95,7 @@ impl Shell {
             "x" => self.options.xtrace = is_on,
             "pipefail" => self.options.pipefail = is_on,
             _ if is_on && entry.support == Support::NotSimulated => {
-                return Err(format_declined!("{flag} is not simulated"));
+                return Err(declined!("{flag} is not simulated"));
             }
             _ => {}
         }
@@ -98,15 +103,15 @@ impl Shell {
     }
 
     /// Implements `shopt -s|-u OPTION...`.
-    pub(super) fn shopt(&mut self, args: &Args<'_>) -> Result<(), String> {
+    pub(super) fn shopt(&mut self, args: &Args<'_>) -> Result<(), Printout> {
         if !args.has("s|u") {
-            return Err(declined!("listing the options is not simulated").into());
+            return Err(declined!("listing the options is not simulated"));
         }
         for name in &args.operands {
             match Table::of(SUPPORT, "shopt").support(name) {
                 Some(Support::Honored) => self.options.nullglob = args.has('s'),
                 Some(Support::Harmless) => {}
-                _ => return Err(format_declined!("{name} is not simulated")),
+                _ => return Err(declined!("{name} is not simulated")),
             }
         }
         Ok(())

@@ -71,7 +71,7 @@ impl Process {
         let continues = is_all || !read.is_raw && backslashes % 2 == 1;
         read.text += if is_all { &record } else { &line[..line.len() - usize::from(continues)] };
         if read.text.len() > BYTES_MAX {
-            self.abort(&Exceeded::Bytes.to_string(), kernel);
+            self.abort(Exceeded::Bytes, kernel);
         } else if is_complete && continues {
             self.task = Some(Task::Read(read));
         } else {

@@ -17,8 +17,8 @@ use crate::process::{Kernel, Process, Task};
 use crate::tools::{find_tool, options, split_args};
 use crate::{BYTES_MAX, Flavour, ProgramState, Stream};
 use orrery_api::Str;
-use orrery_sim::Duration;
 use orrery_sim::budget::Exceeded;
+use orrery_sim::{Duration, wrap};
 
 /// Utilities that are built into the shell, so they work even when not installed.
 const BUILTIN_TOOLS: [&str; 8] = ["[", "[[", "echo", "false", "printf", "pwd", "test", "true"];
@@ -202,7 +202,7 @@ impl Process {
         self.shell.code = if argv.is_empty() { 0 } else { self.shell.code };
         let Some(name) = argv.first() else { return };
         if let Err(limit) = kernel.budget.enter() {
-            self.print_error(kernel, &format!("{name}: {limit}"));
+            self.print_error(kernel, wrap!(limit, "{name}: {limit}"));
             self.shell.code = 126;
             return;
         }
@@ -244,7 +244,7 @@ impl Process {
         let is_busybox = kernel.world.process_env().flavour == Flavour::Busybox;
         match options::parse(name, args, is_busybox) {
             Err(error) => {
-                self.print(kernel, Stream::Err, &(error.message + "\n"));
+                self.report(kernel, Stream::Err, &(error.message + "\n"));
                 self.shell.code = error.code;
             }
             Ok(options) if self.run_blocking(name, args, &options, kernel) => {}
@@ -303,13 +303,13 @@ impl Process {
             ProgramState::NotFound | ProgramState::NeedsStdin => self.shell.code = 1,
             ProgramState::Prompt(output) => {
                 for (stream, text) in output {
-                    self.print(kernel, stream, &text);
+                    self.report(kernel, stream, &text);
                 }
                 self.task = Some(Task::ProgramInput);
             }
             ProgramState::Exited { output, code } => {
                 for (stream, text) in output {
-                    self.print(kernel, stream, &text);
+                    self.report(kernel, stream, &text);
                 }
                 self.shell.code = code;
             }
@@ -371,7 +371,7 @@ impl Process {
         let (given, rest) = match shell.set_options(&argv[1..], "cils") {
             Ok(parsed) => parsed,
             Err(reason) => {
-                self.print(kernel, Stream::Err, &format!("{}: {reason}\n", shell.name));
+                self.report(kernel, Stream::Err, &wrap!(reason, "{}: {reason}\n", shell.name));
                 return self.finish(2);
             }
         };

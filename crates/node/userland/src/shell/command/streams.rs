@@ -10,7 +10,7 @@ use crate::shell::ast::Dialect;
 use crate::shell::expand::RedirectTarget;
 use crate::shell::work::Work;
 use orrery_api::Str;
-use orrery_sim::format_declined;
+use orrery_sim::{Printout, declined, wrap};
 
 impl Process {
     /// Applies redirections. Prints an error and returns `false` if one fails.
@@ -23,7 +23,7 @@ impl Process {
                         io.set_sink(*fd, sink);
                         Ok(())
                     }
-                    None => Err(format!("{other}: Bad file descriptor")),
+                    None => Err(format!("{other}: Bad file descriptor").into()),
                 },
                 RedirectTarget::To(fd, path, append) => {
                     self.open_output(path, *append, kernel).map(|sink| io.set_sink(*fd, sink))
@@ -58,7 +58,7 @@ impl Process {
         name: &str,
         append: bool,
         kernel: &mut Kernel<'_>,
-    ) -> Result<Sink, String> {
+    ) -> Result<Sink, Printout> {
         match name {
             "/dev/null" => return Ok(Sink::Null),
             "/dev/stdout" | "/proc/1/fd/1" | "/proc/self/fd/1" | "/dev/tty" => {
@@ -76,14 +76,14 @@ impl Process {
         };
         created.map_err(|error| match (self.shell.dialect, error) {
             (Dialect::Ash, FsError::NotFound) => {
-                format!("can't create {name}: nonexistent directory")
+                format!("can't create {name}: nonexistent directory").into()
             }
-            (Dialect::Ash, error) => format!("can't create {name}: {}", error.message()),
+            (Dialect::Ash, error) => wrap!(error, "can't create {name}: {error}"),
             (Dialect::Dash, FsError::NotFound) => {
-                format!("cannot create {name}: Directory nonexistent")
+                format!("cannot create {name}: Directory nonexistent").into()
             }
-            (Dialect::Dash, error) => format!("cannot create {name}: {}", error.message()),
-            (_, error) => format!("{name}: {}", error.message()),
+            (Dialect::Dash, error) => wrap!(error, "cannot create {name}: {error}"),
+            (_, error) => wrap!(error, "{name}: {error}"),
         })?;
         if let (Some(mask), Err(_)) = (self.shell.limits.umask, before) {
             _ = kernel.world.set_mode(&path, 0o666 & !mask);
@@ -114,7 +114,7 @@ impl Process {
         }
     }
 
-    fn open_input(&self, name: &str, kernel: &mut Kernel<'_>) -> Result<Option<u32>, String> {
+    fn open_input(&self, name: &str, kernel: &mut Kernel<'_>) -> Result<Option<u32>, Printout> {
         if name == "/dev/null" {
             return Ok(None);
         }
@@ -128,18 +128,18 @@ impl Process {
         let text = match self.shell.read_fd_file(name) {
             Some(text) => Ok(text.clone()),
             None if name.starts_with("/dev/fd/") => {
-                return Err(format_declined!(
-                    "{name}: reading from a file descriptor is not simulated"
-                ));
+                return Err(declined!("{name}: reading from a file descriptor is not simulated"));
             }
             None => kernel.world.entry(&path).and_then(|entry| entry.kind.read()),
         };
         let text = text.map_err(|error| match (self.shell.dialect, error) {
-            (Dialect::Ash, FsError::NotFound) => format!("can't open {name}: no such file"),
-            (Dialect::Ash, error) => format!("can't open {name}: {}", error.message()),
-            (Dialect::Dash, FsError::NotFound) => format!("cannot open {name}: No such file"),
-            (Dialect::Dash, error) => format!("cannot open {name}: {}", error.message()),
-            (_, error) => format!("{name}: {}", error.message()),
+            (Dialect::Ash, FsError::NotFound) => format!("can't open {name}: no such file").into(),
+            (Dialect::Ash, error) => wrap!(error, "can't open {name}: {error}"),
+            (Dialect::Dash, FsError::NotFound) => {
+                format!("cannot open {name}: No such file").into()
+            }
+            (Dialect::Dash, error) => wrap!(error, "cannot open {name}: {error}"),
+            (_, error) => wrap!(error, "{name}: {error}"),
         })?;
         Ok(Some(kernel.pipes.open_with_text(text.to_string(), self.id)))
     }

@@ -10,7 +10,7 @@ use crate::shell::ast::{Part, Word};
 use crate::shell::lex::is_name;
 use crate::shell::state::Var;
 use orrery_api::Str;
-use orrery_sim::format_declined;
+use orrery_sim::declined;
 
 /// Returns the place of a key in bash's hash table, which decides the order of the keys: FNV-1
 /// modulo the table's initial size.
@@ -159,7 +159,7 @@ impl Expander<'_> {
             if let Some(assignment) = keyed(word) {
                 self.assign_element(&mut array, &assignment)?;
             } else if array.is_associative {
-                return Err(ExpandError::Fail(format_declined!(
+                return Err(ExpandError::Fail(declined!(
                     "{name}: an element without a key is not simulated"
                 )));
             } else {

@@ -21,7 +21,7 @@ use crate::files::{Files, absolute_path};
 use crate::{ITEM_BYTES, glob, list_size};
 use orrery_api::Str;
 use orrery_sim::budget::{Budget, Exceeded, check_size};
-use orrery_sim::{declined, format_declined};
+use orrery_sim::{Printout, declined, wrap};
 
 /// The number of characters of `IFS` that separate fields.
 const IFS_MAX: usize = 32;
@@ -31,7 +31,7 @@ pub(crate) enum ExpandError {
     /// This command substitution must run first.
     NeedsOutput(Script),
     /// The expansion failed with this message.
-    Fail(String),
+    Fail(Printout),
     Exceeded(Exceeded),
 }
 
@@ -62,7 +62,7 @@ pub(crate) enum RedirectTarget {
     From(String),
     Text(String),
     /// The redirection fails with this message.
-    Failed(String),
+    Failed(Printout),
 }
 
 /// The state of one expansion pass.
@@ -129,7 +129,7 @@ impl Expander<'_> {
         let mut at = 0;
         while let Some((name, value)) = self.assigned(words.get(at))? {
             if self.shell.vars.get(&name).is_some_and(|var| var.is_readonly) {
-                return Err(ExpandError::Fail(format!("{name}: readonly variable")));
+                return Err(ExpandError::Fail(format!("{name}: readonly variable").into()));
             }
             // Each assignment is visible to the following ones.
             self.shell.put(name.clone(), value.clone());
@@ -358,13 +358,13 @@ impl Expander<'_> {
         let mut names = text.split(|c: char| !c.is_alphanumeric() && c != '_');
         names.try_for_each(|name| self.check_variable(name))?;
         arithmetic::evaluate(&text, self.shell)
-            .map_err(|reason| ExpandError::Fail(format!("{}: {reason}", text.trim())))
+            .map_err(|reason| ExpandError::Fail(wrap!(reason, "{}: {reason}", text.trim()).into()))
     }
 
     /// Fails for the variables that bash maintains and this shell does not.
     fn check_variable(&self, name: &str) -> Result<()> {
         match matches!(name, "SECONDS" | "PIPESTATUS") && self.shell.dialect.is_bash() {
-            true => Err(ExpandError::Fail(format_declined!("{name} is not simulated"))),
+            true => Err(ExpandError::Fail(declined!("{name} is not simulated"))),
             false => Ok(()),
         }
     }
@@ -405,7 +405,7 @@ impl Expander<'_> {
             Value::Indirect(name, op) => return self.parameter(&self.shell.get(name), op),
             Value::Unknown(text) => {
                 let reason = declined!("bad substitution, or one that is not simulated");
-                return Err(ExpandError::Fail(format!("${{{text}}}: {reason}")));
+                return Err(ExpandError::Fail(wrap!(reason, "${{{text}}}: {reason}")));
             }
         }))
     }

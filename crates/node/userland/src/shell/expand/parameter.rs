@@ -91,7 +91,7 @@ impl Expander<'_> {
         let is_set = value.is_some();
         let value = value.unwrap_or_default();
         if !is_set && self.shell.options.nounset && !matches!(op, ParamOp::Fallback(..)) {
-            return Err(ExpandError::Fail(format!("{name}: unbound variable")));
+            return Err(ExpandError::Fail(format!("{name}: unbound variable").into()));
         }
         Ok(match op {
             ParamOp::None => value,
@@ -109,7 +109,7 @@ impl Expander<'_> {
                     ('?', false) => {
                         let reason = self.expand_single(word)?;
                         let reason = if reason.is_empty() { "parameter not set" } else { &reason };
-                        return Err(ExpandError::Fail(format!("{name}: {reason}")));
+                        return Err(ExpandError::Fail(format!("{name}: {reason}").into()));
                     }
                     _ => value,
                 }

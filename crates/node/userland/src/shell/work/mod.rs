@@ -18,7 +18,7 @@ use crate::machine::{Attachment, Io};
 use crate::process::{Kernel, Process, Task};
 use orrery_api::Str;
 use orrery_sim::budget::Exceeded;
-use orrery_sim::{Duration, Fingerprint, Time, declined, format_declined};
+use orrery_sim::{Duration, Fingerprint, Time, declined, wrap};
 
 /// Stack size beyond which the shell aborts with a recursion error.
 const WORK_MAX: usize = 5000;
@@ -136,10 +136,9 @@ impl Process {
     /// Starts executing a script.
     pub(crate) fn begin(&mut self, script: &Script, kernel: &mut Kernel<'_>) {
         if self.work.len() > WORK_MAX {
-            let limit = format_declined!(
-                "simulation limit exceeded: more than {WORK_MAX} pending commands"
-            );
-            return self.abort(&format!("maximum recursion depth exceeded ({limit})"), kernel);
+            let limit =
+                declined!("simulation limit exceeded: more than {WORK_MAX} pending commands");
+            return self.abort(wrap!(limit, "maximum recursion depth exceeded ({limit})"), kernel);
         }
         if let Node::Pipeline(_) | Node::Subshell(_) | Node::Arithmetic(_) | Node::Conditional(_) =
             **script
@@ -240,7 +239,7 @@ impl Process {
             Work::Expand(script, results) => self.expand(&script, results, kernel),
             Work::CollectOutput(pipe) if kernel.pipes.has_overflowed(pipe) => {
                 kernel.pipes.close_reader(pipe, self.id);
-                self.abort(&Exceeded::Bytes.to_string(), kernel);
+                self.abort(Exceeded::Bytes, kernel);
             }
             Work::CollectOutput(pipe) => {
                 let text = Str::from(kernel.pipes.take(pipe).replace('\0', ""));
@@ -291,7 +290,7 @@ impl Process {
                     dialect => dialect,
                 };
                 let message = error.message(name.as_ref().unwrap_or(&self.shell.name), dialect);
-                self.print(kernel, Stream::Err, &message);
+                self.report(kernel, Stream::Err, &message);
                 self.shell.code = 2;
             }
         }
@@ -378,7 +377,7 @@ impl Process {
             if is_nested && ["TERM", "EXIT"].iter().any(|it| self.shell.traps.contains_key(*it)) {
                 let text =
                     declined!("timeout: running the traps of the command is not simulated\n");
-                self.print(kernel, crate::Stream::Err, text);
+                self.report(kernel, crate::Stream::Err, &text);
             }
             for work in self.work.split_off(at).into_iter().rev() {
                 if let Work::Deadline(_, code) = work {
@@ -461,7 +460,7 @@ impl Process {
             // The next step aborts.
             _ if self.shell.exceeded.is_some() => {}
             Err(super::expand::ExpandError::Exceeded(limit)) => {
-                self.abort(&limit.to_string(), kernel)
+                self.abort(&limit.printout(), kernel)
             }
             Ok(expansion) => {
                 self.execute(script, expansion, (&before, !results.is_empty()), kernel)

@@ -51,7 +51,7 @@ impl Process {
             }
             Err(error) => {
                 let message = error.message(&self.shell.name, self.shell.dialect);
-                self.print(kernel, Stream::Err, &message);
+                self.report(kernel, Stream::Err, &message);
                 self.shell.code = 2;
                 self.work.push(Work::ReadLines { text: String::new(), has_prompted: false });
             }

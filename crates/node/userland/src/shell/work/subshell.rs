@@ -6,7 +6,7 @@ use super::Work;
 use crate::machine::{Io, PROCESSES_MAX, Sink};
 use crate::process::{Kernel, Process, Task};
 use crate::shell::ast::Script;
-use orrery_sim::{Map, format_declined};
+use orrery_sim::{Map, declined, wrap};
 
 impl Process {
     /// Forks the commands of a pipeline, connects them and waits for them.
@@ -53,9 +53,11 @@ impl Process {
         kernel: &mut Kernel<'_>,
     ) -> Option<u32> {
         if kernel.free_slots <= kernel.spawned.len() {
-            let limit =
-                format_declined!("simulation limit exceeded: more than {PROCESSES_MAX} processes");
-            self.print_error(kernel, &format!("fork: Resource temporarily unavailable ({limit})"));
+            let limit = declined!("simulation limit exceeded: more than {PROCESSES_MAX} processes");
+            self.print_error(
+                kernel,
+                wrap!(limit, "fork: Resource temporarily unavailable ({limit})"),
+            );
             self.exit(254);
             return None;
         }

@@ -14,6 +14,7 @@ use super::{Call, ToolResult};
 use crate::Stream;
 use crate::files::FileKind;
 use crate::shell::lex::is_name;
+use orrery_sim::{Printout, wrap};
 
 /// Implements `awk [-F SEPARATOR] [-v NAME=VALUE] PROGRAM [FILE | NAME=VALUE]...`.
 pub(super) fn awk(call: &mut Call<'_>) -> ToolResult {
@@ -23,7 +24,7 @@ pub(super) fn awk(call: &mut Call<'_>) -> ToolResult {
     for name in args.values('f') {
         match call.read(name) {
             Ok(text) => source.extend([&text, "\n"]),
-            Err(error) => return call.fail(2, &format!("cannot open {name} ({error})")),
+            Err(error) => return call.fail(2, wrap!(error, "cannot open {name} ({error})")),
         }
     }
     if source.is_empty() && operands.is_empty() {
@@ -67,11 +68,11 @@ fn assignment(operand: &str) -> Option<(&str, &str)> {
     operand.split_once('=').filter(|(name, _)| is_name(name))
 }
 
-fn write(call: &mut Call<'_>, output: Output, text: String) -> Result<(), String> {
+fn write(call: &mut Call<'_>, output: Output, text: String) -> Result<(), Printout> {
     match output {
-        Output::Stdout if call.commands.is_empty() => call.output.push((Stream::Out, text)),
+        Output::Stdout if call.commands.is_empty() => call.output.push((Stream::Out, text.into())),
         Output::Stdout => call.run_after(&["printf", "%s", &text]),
-        Output::Stderr => call.output.push((Stream::Err, text)),
+        Output::Stderr => call.output.push((Stream::Err, text.into())),
         Output::System => call.run_after(&["sh", "-c", &text]),
         Output::Pipe(command) => {
             call.run_after(&["sh", "-c", &format!("printf %s \"$1\" | ({command})"), "sh", &text])
@@ -83,7 +84,7 @@ fn write(call: &mut Call<'_>, output: Output, text: String) -> Result<(), String
                 true => call.world.append(&path, &text),
                 false => call.world.write(&path, FileKind::Text(text.into())),
             };
-            written.map_err(|error| format!("cannot open \"{name}\" for output ({error})"))?;
+            written.map_err(|error| wrap!(error, "cannot open \"{name}\" for output ({error})"))?;
         }
     }
     Ok(())

@@ -7,7 +7,7 @@ use super::ast::{AwkProgram, Expr, Pattern, Statement};
 use super::lex::{identifier, number_len, regex_literal_len, string_literal};
 use crate::regex::{Regex, Syntax};
 use orrery_sim::budget::Budget;
-use orrery_sim::{declined, format_declined};
+use orrery_sim::{Printout, declined};
 
 /// Binary operators by precedence, lowest first. The empty one is concatenation.
 const PRECEDENCE: [&[&str]; 7] = [
@@ -27,7 +27,7 @@ const FUNCTIONS: &str =
 /// The index of concatenation in [`PRECEDENCE`].
 const CONCATENATION: usize = 4;
 
-type ParseResult<T> = Result<T, String>;
+type ParseResult<T> = Result<T, Printout>;
 
 /// Parses a program.
 pub(super) fn parse(text: &str) -> ParseResult<AwkProgram> {
@@ -39,7 +39,7 @@ pub(super) fn parse(text: &str) -> ParseResult<AwkProgram> {
             break;
         }
         if parser.keyword("function") {
-            return Err(declined!("user-defined functions are not simulated").into());
+            return Err(declined!("user-defined functions are not simulated"));
         } else if parser.keyword("BEGIN") {
             program.begin.extend(parser.block()?);
         } else if parser.keyword("END") {
@@ -116,7 +116,7 @@ impl<'a> Parser<'a> {
     }
 
     fn enter(&mut self) -> ParseResult<()> {
-        self.budget.enter().map_err(|limit| limit.to_string())
+        self.budget.enter().map_err(|limit| limit.printout())
     }
 
     fn eat(&mut self, token: &str) -> bool {
@@ -132,7 +132,8 @@ impl<'a> Parser<'a> {
 
     fn syntax_error<T>(&self) -> ParseResult<T> {
         let near: String = self.rest().chars().take(10).collect();
-        Err(format!("syntax error at or near {}", if near.is_empty() { "the end" } else { &near }))
+        Err(format!("syntax error at or near {}", if near.is_empty() { "the end" } else { &near })
+            .into())
     }
 
     fn keyword(&mut self, keyword: &str) -> bool {
@@ -152,7 +153,7 @@ impl<'a> Parser<'a> {
             }
             statements.push(self.statement()?);
             if self.eat("|") {
-                return Err(declined!("`COMMAND | getline' is not simulated").into());
+                return Err(declined!("`COMMAND | getline' is not simulated"));
             }
         }
     }
@@ -270,7 +271,7 @@ impl<'a> Parser<'a> {
         }
         self.is_printing = was_printing;
         if self.eat("|") {
-            return Err(declined!("`COMMAND | getline' is not simulated").into());
+            return Err(declined!("`COMMAND | getline' is not simulated"));
         }
         self.expect(close).map(|()| all)
     }
@@ -452,7 +453,7 @@ impl<'a> Parser<'a> {
             let has_target = self.rest().starts_with(|c: char| c.is_alphabetic() || c == '$');
             let target = has_target.then(|| self.unary()).transpose()?;
             return match self.eat("<") {
-                true => Err(declined!("`getline < FILE' is not simulated").into()),
+                true => Err(declined!("`getline < FILE' is not simulated")),
                 false => Ok(Expr::Getline(target.map(Box::new))),
             };
         }
@@ -462,11 +463,9 @@ impl<'a> Parser<'a> {
         match FUNCTIONS.split(' ').any(|it| it == name) {
             true if self.eat("(") && !self.eat(")") => Ok(Expr::Call(name, self.list(")")?)),
             true => Ok(Expr::Call(name, Vec::new())),
-            false if self.rest().starts_with('(') => {
-                Err(format_declined!("{name}() is not simulated"))
-            }
+            false if self.rest().starts_with('(') => Err(declined!("{name}() is not simulated")),
             false if matches!(&*name, "nextfile" | "OFMT" | "CONVFMT" | "ARGV" | "ARGC") => {
-                Err(format_declined!("{name} is not simulated"))
+                Err(declined!("{name} is not simulated"))
             }
             false => Ok(Expr::Variable(name)),
         }

@@ -4,6 +4,7 @@ use std::fmt::Write;
 
 use super::value::{ITEM_BYTES, Json};
 use orrery_api::Str;
+use orrery_sim::Printout;
 use orrery_sim::budget::{BYTES_MAX, check_depth, check_size};
 
 const UNFINISHED: &str = "Unfinished JSON term";
@@ -129,10 +130,10 @@ pub(super) struct Reader<'a> {
 }
 
 /// Parses a text that holds exactly one value.
-pub(super) fn parse(text: &str) -> Result<Json, String> {
+pub(super) fn parse(text: &str) -> Result<Json, Printout> {
     let mut reader = Reader::new(text);
-    let value = reader.read().unwrap_or_else(|| Err("Expected JSON value".to_owned()))?;
-    reader.read().map_or(Ok(value), |_| Err("Unexpected extra JSON values".to_owned()))
+    let value = reader.read().unwrap_or_else(|| Err("Expected JSON value".into()))?;
+    reader.read().map_or(Ok(value), |_| Err("Unexpected extra JSON values".into()))
 }
 
 impl<'a> Reader<'a> {
@@ -141,21 +142,21 @@ impl<'a> Reader<'a> {
     }
 
     /// Reads the next value; `None` at the end.
-    pub(super) fn read(&mut self) -> Option<Result<Json, String>> {
+    pub(super) fn read(&mut self) -> Option<Result<Json, Printout>> {
         self.rest = Some(self.rest.trim_ascii_start()).filter(|rest| !rest.is_empty())?;
         Some(self.value(0))
     }
 
     /// Consumes the character that reveals an error, and returns the message with its position.
-    fn error(&mut self, message: &str) -> String {
+    fn error(&mut self, message: &str) -> Printout {
         let at_end = if self.next().is_none() { " at EOF" } else { "" };
         let read = &self.text[..self.text.len() - self.rest.len()];
         let line = read.split('\n').count();
         let column = read.rsplit('\n').next().unwrap_or("").len();
-        format!("{message}{at_end} at line {line}, column {column}")
+        format!("{message}{at_end} at line {line}, column {column}").into()
     }
 
-    fn unexpected(&mut self, message: &str) -> String {
+    fn unexpected(&mut self, message: &str) -> Printout {
         self.error(if self.rest.is_empty() { UNFINISHED } else { message })
     }
 
@@ -171,11 +172,9 @@ impl<'a> Reader<'a> {
         self.rest.starts_with(c) && self.next().is_some()
     }
 
-    fn value(&mut self, depth: usize) -> Result<Json, String> {
+    fn value(&mut self, depth: usize) -> Result<Json, Printout> {
         self.count += 1;
-        check_depth(depth)
-            .and(check_size(self.count * ITEM_BYTES))
-            .map_err(|limit| limit.to_string())?;
+        check_depth(depth).and(check_size(self.count * ITEM_BYTES))?;
         if self.eat('"') {
             return self.string().map(Json::Text);
         }
@@ -188,14 +187,14 @@ impl<'a> Reader<'a> {
         let mut items = Vec::new();
         while !self.eat(close) {
             if !items.is_empty() && !self.eat(',') {
-                return Err(self.unexpected("Expected separator between values"));
+                return Err(self.unexpected("Expected separator between values").into());
             }
             if close == '}' {
                 let Json::Text(key) = self.value(depth + 1)? else {
-                    return Err(self.unexpected("Object keys must be strings"));
+                    return Err(self.unexpected("Object keys must be strings").into());
                 };
                 if !self.eat(':') {
-                    return Err(self.unexpected("Objects must consist of key:value pairs"));
+                    return Err(self.unexpected("Objects must consist of key:value pairs").into());
                 }
                 keys.push(key);
             }
@@ -207,26 +206,26 @@ impl<'a> Reader<'a> {
         })
     }
 
-    fn literal(&mut self) -> Result<Json, String> {
+    fn literal(&mut self) -> Result<Json, Printout> {
         let end = self.rest.find(|c: char| c.is_ascii_whitespace() || "[]{},:\"".contains(c));
         let (word, rest) = self.rest.split_at(end.unwrap_or(self.rest.len()));
         self.rest = rest;
         match word {
             "null" => Ok(Json::Null),
             "true" | "false" => Ok((word == "true").into()),
-            "" => Err(self.unexpected("Expected another element")),
+            "" => Err(self.unexpected("Expected another element").into()),
             _ if word.starts_with(['t', 'f']) || word.starts_with("nu") => {
-                Err(self.error("Invalid literal"))
+                Err(self.error("Invalid literal").into())
             }
             _ => word.parse().map(Json::Number).map_err(|_| self.error("Invalid numeric literal")),
         }
     }
 
-    fn string(&mut self) -> Result<Str, String> {
+    fn string(&mut self) -> Result<Str, Printout> {
         let mut text = String::new();
         loop {
             match self.next() {
-                None => return Err(self.error("Unfinished string")),
+                None => return Err(self.error("Unfinished string").into()),
                 Some('"') => return Ok(text.into()),
                 Some('\\') => {
                     let (c, rest) =

@@ -29,6 +29,7 @@ use crate::Stream;
 use crate::getopt::{Args, Flags, Style};
 use orrery_api::Str;
 use orrery_sim::support::Table;
+use orrery_sim::{Printout, wrap};
 
 const SUPPORT: &str = include_str!("jq.support");
 
@@ -38,25 +39,27 @@ fn environment(call: &Call<'_>) -> (Str, Json) {
     ("$ENV".into(), Json::object(all.collect()))
 }
 
-fn message(stop: &Stop) -> String {
+fn message(stop: &Stop) -> Printout {
     match stop {
-        Stop::Error(error) => error.to_text(),
-        Stop::Break(label) => format!("label {label} is not defined"),
-        Stop::Halt(_) => String::new(),
-        Stop::Limit(limit) => limit.to_string(),
+        Stop::Error(error) => error.to_text().into(),
+        Stop::Break(label) => format!("label {label} is not defined").into(),
+        Stop::Halt(_) => Printout::default(),
+        Stop::Declined(text) => text.clone(),
     }
 }
 
 /// Removes the flags that define a variable from `args`, and returns the names and values.
-fn named_arguments(call: &Call<'_>, args: &mut Vec<&str>) -> Result<Vec<(Str, Json)>, String> {
+fn named_arguments(call: &Call<'_>, args: &mut Vec<&str>) -> Result<Vec<(Str, Json)>, Printout> {
     const FLAGS: [&str; 4] = ["--arg", "--argjson", "--rawfile", "--slurpfile"];
     let mut named = Vec::new();
     while let Some(at) = args.iter().position(|arg| FLAGS.contains(arg)) {
         let [flag, name, text, ..] = args[at..] else {
-            return Err(format!("{0} takes two parameters (e.g. {0} varname value)", args[at]));
+            return Err(
+                format!("{0} takes two parameters (e.g. {0} varname value)", args[at]).into()
+            );
         };
-        let bad = |error: &str| format!("Bad JSON in {flag} {name} {text}: {error}");
-        let file = || call.read(text).map_err(|error| bad(error.message()));
+        let bad = |error: Printout| wrap!(error, "Bad JSON in {flag} {name} {text}: {error}");
+        let file = || call.read(text).map_err(|error| bad(error.printout()));
         let value = match flag {
             "--arg" => text.into(),
             "--argjson" => {
@@ -67,7 +70,7 @@ fn named_arguments(call: &Call<'_>, args: &mut Vec<&str>) -> Result<Vec<(Str, Js
                 let text = file()?;
                 let mut reader = Reader::new(&text);
                 let values: Result<_, _> = std::iter::from_fn(|| reader.read()).collect();
-                Json::array(values.map_err(|error| bad(&error))?)
+                Json::array(values.map_err(bad)?)
             }
         };
         named.push((name.into(), value));
@@ -81,7 +84,7 @@ fn variables(
     call: &Call<'_>,
     named: Vec<(Str, Json)>,
     args: &mut Args<'_>,
-) -> Result<Vec<(Str, Json)>, String> {
+) -> Result<Vec<(Str, Json)>, Printout> {
     let mut positional = Vec::new();
     if args.has("args|jsonargs") {
         for text in std::mem::take(&mut args.operands) {
@@ -101,7 +104,7 @@ fn read_inputs(
     evaluator: &mut Evaluator,
     args: &Args,
     texts: &[(String, Str)],
-) -> Result<(), String> {
+) -> Result<(), Printout> {
     for (name, text) in texts {
         let name = Str::from(if name.is_empty() { "<stdin>" } else { name });
         if args.has('R') && args.has('s') {
@@ -119,7 +122,7 @@ fn read_inputs(
                 lines += before[..before.len() - reader.rest.len()].matches('\n').count();
                 before = reader.rest;
                 let line = lines + usize::from(before.ends_with('\n'));
-                evaluator.budget.step(2).map_err(|limit| limit.to_string())?;
+                evaluator.budget.step(2)?;
                 evaluator.inputs.push_back((value?, name.clone(), line));
             }
         }
@@ -157,7 +160,7 @@ pub(super) fn jq(call: &mut Call<'_>) -> ToolResult {
     let first = if args.operands.is_empty() { "." } else { args.operands.remove(0) };
     let source = match if args.has('f') { call.read(first) } else { Ok(first.into()) } {
         Ok(source) => source,
-        Err(error) => return call.fail(2, &format!("Could not open {first}: {}", error.message())),
+        Err(error) => return call.fail(2, wrap!(error, "Could not open {first}: {error}")),
     };
     let globals = match variables(call, named, &mut args) {
         Ok(globals) => globals,
@@ -167,7 +170,7 @@ pub(super) fn jq(call: &mut Call<'_>) -> ToolResult {
         Ok(program) => program,
         Err(error) => {
             let place = format!("at <top-level>, line 1:\n{source}");
-            return call.fail(3, &format!("error: {error} {place}\njq: 1 compile error"));
+            return call.fail(3, wrap!(error, "error: {error} {place}\njq: 1 compile error"));
         }
     };
     let mut evaluator = Evaluator::new(&program, &globals);
@@ -184,7 +187,8 @@ pub(super) fn jq(call: &mut Call<'_>) -> ToolResult {
             }
         }
         for (_, error) in &mut call.output {
-            *error = error.replacen("jq: ", "jq: error: Could not open file ", 1);
+            *error = std::mem::take(error)
+                .map(|it| it.replacen("jq: ", "jq: error: Could not open file ", 1));
         }
         // Until the end of a stream, its last line and its last value may be incomplete.
         let is_open = streams && call.stdin_to_eof().is_err();
@@ -192,14 +196,13 @@ pub(super) fn jq(call: &mut Call<'_>) -> ToolResult {
             *text = text[..text.rfind('\n').map_or(0, |at| at + 1)].into();
         }
         read = read_inputs(&mut evaluator, &args, &texts);
-        read =
-            read.or_else(
-                |error| if is_open && error.contains(" at EOF ") { Ok(()) } else { Err(error) },
-            );
+        read = read.or_else(|error| {
+            if is_open && error.as_str().contains(" at EOF ") { Ok(()) } else { Err(error) }
+        });
     }
     let code = process(call, &mut evaluator, &args);
     match read {
-        Err(error) => call.fail(5, &format!("parse error: {error}")),
+        Err(error) => call.fail(5, wrap!(error, "parse error: {error}")),
         Ok(()) => Ok(if all_read { code } else { 2 }),
     }
 }
@@ -215,7 +218,7 @@ fn process(call: &mut Call<'_>, evaluator: &mut Evaluator, args: &Args) -> i32 {
     let mut code = if args.has('e') { 4 } else { 0 };
     let has_null_input = args.has('n');
     let mut out = String::new();
-    let mut errors = String::new();
+    let mut errors = Printout::default();
     let mut next = if has_null_input { Some(Json::Null) } else { evaluator.next_input() };
     while let Some(input) = next {
         let (items, mut outcome) = evaluator.run(&input.into());
@@ -242,12 +245,13 @@ fn process(call: &mut Call<'_>, evaluator: &mut Evaluator, args: &Args) -> i32 {
                 let is_other = matches!(stop, Stop::Error(error) if error.as_str().is_none());
                 let note = if is_other { " (not a string)" } else { "" };
                 let place = place.as_deref().unwrap_or("<unknown>");
-                errors += &format!("jq: error (at {place}){note}: {}\n", message(stop));
+                let message = message(stop);
+                errors += wrap!(message, "jq: error (at {place}){note}: {message}\n");
                 code = 5;
             }
         }
-        let goes_on =
-            matches!(outcome, Ok(()) | Err(Stop::Error(_))) && errors.len() < crate::BYTES_MAX;
+        let goes_on = matches!(outcome, Ok(()) | Err(Stop::Error(_)))
+            && errors.as_str().len() < crate::BYTES_MAX;
         next = if goes_on && !has_null_input { evaluator.next_input() } else { None };
     }
     call.print(out);
@@ -260,7 +264,7 @@ mod tests {
     use super::*;
 
     /// Runs a filter on `null`, with the stack of WebAssembly.
-    fn run(source: String) -> Result<String, String> {
+    fn run(source: String) -> Result<String, Printout> {
         let run = move || {
             let program = parse::parse(&source, Dialect::Jq, &[])?;
             match Evaluator::new(&program, &[]).run(&Json::Null.into()) {
@@ -331,8 +335,7 @@ mod tests {
             (format!("{}1{}", "1|1,null//1<1+1*(".repeat(99), ")".repeat(99)), "nesting"),
         ] {
             let error = run(source).unwrap_err();
-            let start = orrery_sim::declined!("simulation limit");
-            assert!(error.starts_with(start) && error.contains(limit), "{error}");
+            assert!(error.is_declined() && error.as_str().contains(limit), "{error:?}");
         }
     }
 }

@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use super::value::Json;
 use orrery_api::{Step, Value};
 use orrery_manifest::{self as manifest, Span, SpanTree};
-use orrery_sim::SharedSort;
 use orrery_sim::budget::BYTES_MAX;
+use orrery_sim::{Printout, SharedSort};
 
 /// The documents that have been read, as far as they affect the output.
 #[derive(Default)]
@@ -38,10 +38,10 @@ fn source<'a>(lines: &[&'a str], Span { from, to }: Span) -> Option<&'a str> {
 
 impl Yaml {
     /// Parses the documents of a text.
-    pub(super) fn read(&mut self, text: &str) -> Result<Vec<Json>, String> {
+    pub(super) fn read(&mut self, text: &str) -> Result<Vec<Json>, Printout> {
         let (documents, error) = manifest::read_with_strict_booleans(text);
         if let Some(error) = error {
-            return Err(format!("yaml: line {}: {}", error.at.from.line, error.problem));
+            return Err(format!("yaml: line {}: {}", error.at.from.line, error.problem).into());
         }
         self.comment_marks += text.matches('#').count() as isize;
         let lines: Vec<&str> = text.lines().collect();

@@ -13,8 +13,8 @@ use crate::Stream;
 use crate::files::FileKind;
 use crate::getopt::{Args, Flags, Style};
 use orrery_api::Str;
-use orrery_sim::format_declined;
 use orrery_sim::support::Table;
+use orrery_sim::{Printout, declined, wrap};
 
 /// Implements `yq [eval] [FLAG]... [EXPRESSION] [FILE]...`.
 pub(crate) fn yq(call: &mut Call<'_>) -> ToolResult {
@@ -35,7 +35,7 @@ pub(crate) fn yq(call: &mut Call<'_>) -> ToolResult {
                 }
                 match expression.and_then(|expression| eval(call, &args, &expression)) {
                     Ok(()) => return Ok(0),
-                    Err(error) => (format!("Error: {error}"), 1),
+                    Err(error) => (wrap!(error, "Error: {error}"), 1),
                 }
             }
             Err(error) => (error.message, error.code),
@@ -44,19 +44,19 @@ pub(crate) fn yq(call: &mut Call<'_>) -> ToolResult {
     Ok(code)
 }
 
-fn read_file(call: &Call<'_>, name: &str) -> Result<Str, String> {
+fn read_file(call: &Call<'_>, name: &str) -> Result<Str, Printout> {
     match call.stdin_to_eof() {
         Ok(text) if name == "-" => Ok(text.into()),
-        _ => call.read(name).map_err(|it| format!("open {name}: {}", it.message().to_lowercase())),
+        _ => call.read(name).map_err(|it| wrap!(it, "open {name}: {}", it.to_lowercase())),
     }
 }
 
 /// Removes the subcommand and the expression from the operands, which leaves the files.
-fn take_expression(call: &Call<'_>, args: &mut Args<'_>) -> Result<Str, String> {
+fn take_expression(call: &Call<'_>, args: &mut Args<'_>) -> Result<Str, Printout> {
     match args.operands.first().copied() {
         Some("e" | "eval") => _ = args.operands.remove(0),
         Some(other @ ("ea" | "eval-all" | "completion" | "help")) => {
-            return Err(format_declined!("{other} is not simulated"));
+            return Err(declined!("{other} is not simulated"));
         }
         _ => {}
     }
@@ -79,16 +79,16 @@ fn take_expression(call: &Call<'_>, args: &mut Args<'_>) -> Result<Str, String> 
 }
 
 /// Returns whether a format flag, or else `default`, selects JSON instead of YAML.
-fn is_json(format: Option<&str>, default: bool) -> Result<bool, String> {
+fn is_json(format: Option<&str>, default: bool) -> Result<bool, Printout> {
     match format {
         None | Some("a" | "auto") => Ok(default),
         Some("j" | "json") => Ok(true),
         Some("y" | "yaml" | "yml") => Ok(false),
-        Some(other) => Err(format_declined!("the format {other} is not simulated")),
+        Some(other) => Err(declined!("the format {other} is not simulated")),
     }
 }
 
-fn eval(call: &mut Call<'_>, args: &Args, expression: &str) -> Result<(), String> {
+fn eval(call: &mut Call<'_>, args: &Args, expression: &str) -> Result<(), Printout> {
     let is_on = |flag: char| args.value(flag).map(|value| value != "false");
     let is_json_file = args.operands.first().is_some_and(|name| name.ends_with(".json"));
     let reads_json = is_json(args.value('p'), is_json_file)?;
@@ -103,14 +103,14 @@ fn eval(call: &mut Call<'_>, args: &Args, expression: &str) -> Result<(), String
         if args.operands.is_empty() && !args.has('n') { &["-"] } else { &args.operands[..] };
     for name in names {
         let text = read_file(call, name)?;
-        evaluator.budget.step(text.len() as u64).map_err(|limit| limit.to_string())?;
+        evaluator.budget.step(text.len() as u64)?;
         let mut reader = Reader::new(&text);
         let documents = match reads_json {
             true => std::iter::from_fn(|| reader.read()).collect(),
             false => yaml.read(&text),
         };
         let documents: Vec<Json> =
-            documents.map_err(|error| format!("bad file '{name}': {error}"))?;
+            documents.map_err(|error| wrap!(error, "bad file '{name}': {error}"))?;
         evaluator
             .inputs
             .extend(documents.into_iter().zip(0..).map(|(it, at)| (it, (*name).into(), at)));
@@ -136,7 +136,7 @@ fn eval(call: &mut Call<'_>, args: &Args, expression: &str) -> Result<(), String
                 None if writes_json => layout.format(value) + "\n",
                 None => yaml.format(value, key.unwrap_or_default()),
             };
-            evaluator.budget.allocate(text.len()).map_err(|limit| limit.to_string())?;
+            evaluator.budget.allocate(text.len())?;
             out += &text;
             has_match |= value.is_true();
             has_collection |= value.node().is_some();
@@ -150,11 +150,11 @@ fn eval(call: &mut Call<'_>, args: &Args, expression: &str) -> Result<(), String
         Some(name) => {
             end.clone()?;
             let written = call.world.write(&call.path(name), FileKind::Text(out.into()));
-            written.map_err(|error| format!("open {name}: {}", error.message().to_lowercase()))?;
+            written.map_err(|error| wrap!(error, "open {name}: {}", error.to_lowercase()))?;
         }
     }
     if let Some(losses) = yaml.losses().filter(|_| has_collection && !writes_json) {
-        call.print_error(&format_declined!(
+        call.print_error(declined!(
             "the output lacks the input's {losses}: keeping them is not simulated"
         ));
     }

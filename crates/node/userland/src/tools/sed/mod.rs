@@ -9,6 +9,7 @@ mod substitute;
 use self::run::Editor;
 use super::{Call, ToolResult};
 use crate::files::{FileKind, FsError};
+use orrery_sim::wrap;
 
 /// Implements `sed [OPTION]... SCRIPT [FILE]...`.
 pub(super) fn sed(call: &mut Call<'_>) -> ToolResult {
@@ -20,7 +21,7 @@ pub(super) fn sed(call: &mut Call<'_>) -> ToolResult {
             ("e", _) => parts.push((*value).into()),
             ("f", Ok(text)) => parts.push(text),
             ("f", Err(error)) => {
-                return call.fail(1, &format!("couldn't open file {value}: {error}"));
+                return call.fail(1, wrap!(error, "couldn't open file {value}: {error}"));
             }
             _ => {}
         }
@@ -34,7 +35,7 @@ pub(super) fn sed(call: &mut Call<'_>) -> ToolResult {
         Ok(script) => script,
         Err((_, reason)) if call.is_busybox() => return call.fail(1, &reason),
         Err((at, reason)) => {
-            return call.fail(1, &format!("-e expression #1, char {at}: {reason}"));
+            return call.fail(1, wrap!(reason, "-e expression #1, char {at}: {reason}"));
         }
     };
     let suffix = args.value('i');
@@ -49,7 +50,7 @@ pub(super) fn sed(call: &mut Call<'_>) -> ToolResult {
         let inputs: Vec<&str> = files.iter().map(|(_, text)| text.as_str()).collect();
         let out = match editor.edit(&inputs) {
             Ok(out) => out,
-            Err(limit) => return call.fail(4, &limit.to_string()),
+            Err(limit) => return call.fail(4, &limit.printout()),
         };
         let (name, old) = &files[0];
         match suffix {
@@ -88,7 +89,7 @@ mod tests {
     use super::*;
     use orrery_sim::budget::Exceeded;
 
-    fn parse(script: &str) -> Result<Vec<parse::SedCommand>, (usize, String)> {
+    fn parse(script: &str) -> Result<Vec<parse::SedCommand>, (usize, orrery_sim::Printout)> {
         parse::parse(script, false, &|_| Err(FsError::NotFound))
     }
 

@@ -6,7 +6,7 @@ use crate::regex::{Regex, Syntax};
 use orrery_api::Str;
 use orrery_api::bytes::{canonical, to_text};
 use orrery_sim::budget::Budget;
-use orrery_sim::{VecMap, declined, format_declined};
+use orrery_sim::{Printout, VecMap, declined};
 
 /// The bytes charged for a command, besides its text.
 const COMMAND_BYTES: usize = 1024;
@@ -58,7 +58,7 @@ pub(super) fn parse(
     text: &str,
     extended: bool,
     read: Read<'_>,
-) -> Result<Vec<SedCommand>, (usize, String)> {
+) -> Result<Vec<SedCommand>, (usize, Printout)> {
     let syntax = if extended { Syntax::Extended } else { Syntax::Basic };
     let mut parser = Parser { rest: text, syntax, last_regex: None, read };
     let script = parser.script();
@@ -97,7 +97,7 @@ impl<'a> Parser<'a> {
         self.take_until(|c| !c.is_ascii_digit()).parse().ok()
     }
 
-    fn script(&mut self) -> Result<Vec<SedCommand>, String> {
+    fn script(&mut self) -> Result<Vec<SedCommand>, Printout> {
         let mut commands = Vec::<SedCommand>::new();
         let mut budget = Budget::default();
         let mut blocks = Vec::new();
@@ -138,7 +138,7 @@ impl<'a> Parser<'a> {
                 return Err("extra characters after command".into());
             }
             let text_bytes = if let Action::Text(_, text) = &action { text.len() } else { 0 };
-            budget.allocate(COMMAND_BYTES + text_bytes).map_err(|limit| limit.to_string())?;
+            budget.allocate(COMMAND_BYTES + text_bytes)?;
             commands.push(SedCommand { from, to, is_negated, action });
         }
         for (at, letter, label) in jumps {
@@ -154,7 +154,7 @@ impl<'a> Parser<'a> {
         self.take_until(|c| "; \n}".contains(c))
     }
 
-    fn address(&mut self) -> Result<Option<Address>, String> {
+    fn address(&mut self) -> Result<Option<Address>, Printout> {
         if self.eat('$') {
             return Ok(Some(Address::Last));
         }
@@ -171,7 +171,7 @@ impl<'a> Parser<'a> {
         }))
     }
 
-    fn regex(&mut self, source: &str, ignores_case: bool) -> Result<Regex, String> {
+    fn regex(&mut self, source: &str, ignores_case: bool) -> Result<Regex, Printout> {
         if !source.is_empty() {
             self.last_regex = Some(Regex::compile(source, self.syntax, ignores_case)?);
         }
@@ -179,7 +179,7 @@ impl<'a> Parser<'a> {
     }
 
     /// Parses the argument of a command. Blocks, labels and comments are left to the caller.
-    fn action(&mut self, letter: char) -> Result<Action, String> {
+    fn action(&mut self, letter: char) -> Result<Action, Printout> {
         Ok(match letter {
             _ if "#{}:btT=dDgGhHnNpPxz".contains(letter) => Action::Plain(letter),
             'q' | 'Q' => Action::Quit(letter, self.number().unwrap_or(0) as i32),
@@ -187,7 +187,7 @@ impl<'a> Parser<'a> {
             'r' => {
                 let name = self.take_until(|c| c == '\n').trim_start();
                 if matches!(name, "/dev/stdin" | "-") {
-                    return Err(declined!("`r' from stdin is not simulated").into());
+                    return Err(declined!("`r' from stdin is not simulated"));
                 }
                 Action::Text('a', (self.read)(name).unwrap_or_default())
             }
@@ -202,9 +202,9 @@ impl<'a> Parser<'a> {
             }
             's' => Action::Substitute(self.substitution()?),
             _ if "elFRvwW".contains(letter) => {
-                return Err(format_declined!("`{letter}' is not simulated"));
+                return Err(declined!("`{letter}' is not simulated"));
             }
-            _ => return Err(format!("unknown command: `{letter}'")),
+            _ => return Err(format!("unknown command: `{letter}'").into()),
         })
     }
 
@@ -227,7 +227,7 @@ impl<'a> Parser<'a> {
         Ok(if text.is_empty() && self.rest.is_empty() { text } else { text + "\n" })
     }
 
-    fn substitution(&mut self) -> Result<Substitution, String> {
+    fn substitution(&mut self) -> Result<Substitution, Printout> {
         let (source, with) = self.pair(true).ok_or("unterminated `s' command")?;
         let mut first = 1;
         let mut is_global = false;
@@ -243,7 +243,7 @@ impl<'a> Parser<'a> {
                 'p' => prints = true,
                 'i' | 'I' => ignores_case = true,
                 flag if "emMw".contains(flag) => {
-                    return Err(format_declined!("`s///{flag}' is not simulated"));
+                    return Err(declined!("`s///{flag}' is not simulated"));
                 }
                 _ => return Err("unknown option to `s'".into()),
             }
@@ -253,7 +253,7 @@ impl<'a> Parser<'a> {
         let mut groups =
             escapes.split('\\').skip(1).filter_map(|it| it.chars().next()?.to_digit(10));
         match groups.find(|group| *group as usize > regex.groups()) {
-            Some(group) => Err(format!("invalid reference \\{group} on `s' command's RHS")),
+            Some(group) => Err(format!("invalid reference \\{group} on `s' command's RHS").into()),
             None => Ok(Substitution { regex, with, first, is_global, prints }),
         }
     }

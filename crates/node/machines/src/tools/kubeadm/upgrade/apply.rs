@@ -13,7 +13,7 @@ use crate::tools::kubeadm::{
     kubeadm_version, not_simulated, reading_config_notice, settings, unknown_command,
 };
 use orrery_api::{Resource, quote};
-use orrery_sim::Duration;
+use orrery_sim::{Duration, Printout, wrap};
 
 const RBAC_OUTPUT: &str = "[upgrade/bootstrap-token] Configuring bootstrap token and cluster-info RBAC rules\n\
     [bootstrap-token] Configured RBAC rules to allow Node Bootstrap tokens to get nodes\n\
@@ -33,10 +33,10 @@ pub(super) fn run_phase(
     words: &[&str],
     parsed: &KubeadmArgs<'_>,
     ctx: &MachineContext<'_>,
-) -> Result<ToolResult, String> {
+) -> Result<ToolResult, Printout> {
     match *words {
         ["preflight", version] => preflight(version, parsed, ctx),
-        _ if parsed.has("dry-run") => Err(not_simulated(parsed) + " with --dry-run"),
+        _ if parsed.has("dry-run") => Err((not_simulated(parsed) + " with --dry-run").into()),
         ["is-ready", name, version] => {
             let is_ready = component::is_ready(name, version.trim_start_matches('v'), ctx);
             Ok(ToolResult { code: i32::from(!is_ready), ..ToolResult::default() })
@@ -60,12 +60,13 @@ pub(super) fn run_phase(
         }
         ["addon", part] => Ok(addons(part, parsed, ctx)),
         [name, ..] if name == "preflight" || super::SKIPPABLE.split(' ').any(|it| it == name) => {
-            Err(not_simulated(parsed))
+            Err(not_simulated(parsed).into())
         }
         _ => Err(unknown_command(
             words.first(),
             &format!("kubeadm upgrade {} phase", parsed.words[1]),
-        )),
+        )
+        .into()),
     }
 }
 
@@ -117,10 +118,10 @@ pub(super) fn run(
     version: &str,
     parsed: &KubeadmArgs<'_>,
     ctx: &MachineContext<'_>,
-) -> Result<ToolResult, String> {
+) -> Result<ToolResult, Printout> {
     let script = Script::default();
     if let Some(reason) = config_fetch_error("upgrade", ctx) {
-        return Err(reason);
+        return Err(reason.into());
     }
     let script = script.print(&reading_config_notice("upgrade"));
     let script = step(script, &["preflight", version], parsed);
@@ -162,8 +163,8 @@ fn preflight(
     version: &str,
     parsed: &KubeadmArgs<'_>,
     ctx: &MachineContext<'_>,
-) -> Result<ToolResult, String> {
-    let failed = |reason: &str| format!("error execution phase preflight: {reason}");
+) -> Result<ToolResult, Printout> {
+    let failed = |reason: Printout| wrap!(reason, "error execution phase preflight: {reason}");
     let script = Script::default().print(
         "[upgrade/preflight] Running preflight checks\n[upgrade] Running cluster health checks\n",
     );
@@ -175,7 +176,7 @@ fn preflight(
     };
     let version = match state::resolve_version(version, ctx) {
         Ok(version) => version,
-        Err(reason) => return Ok(script.fail(&failed(&reason)).finish()),
+        Err(reason) => return Ok(script.fail(failed(reason)).finish()),
     };
     let cluster = state::cluster_version(ctx);
     let local_version = kubeadm_version(ctx);
@@ -188,7 +189,7 @@ fn preflight(
     if let Err(reason) =
         state::enforce_version_policies(&version, &cluster, &local_version, is_forced)
     {
-        return Ok(script.fail(&failed(&reason)).finish());
+        return Ok(script.fail(failed(reason)).finish());
     }
     let script = if parsed.has("yes") || is_forced || parsed.has("dry-run") {
         script

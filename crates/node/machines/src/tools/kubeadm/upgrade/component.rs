@@ -11,7 +11,7 @@ use crate::tools::kubeadm::{
 };
 use crate::{MANIFESTS, MachineInfo, etcd};
 use orrery_api::{Resource, quote};
-use orrery_sim::format_declined;
+use orrery_sim::{Printout, declined};
 use orrery_userland::files::Entry;
 
 /// The components in upgrade order, each with its certificates.
@@ -48,14 +48,14 @@ pub(super) fn upgrade(
     (version, stamp): (&str, &str),
     parsed: &KubeadmArgs<'_>,
     ctx: &MachineContext<'_>,
-) -> Result<ToolResult, String> {
+) -> Result<ToolResult, Printout> {
     let path = format!("{MANIFESTS}/{name}.yaml");
     let info = settings::of_cluster(parsed, ctx);
     let Some((old, new)) = manifests(name, version, &info, ctx) else {
         return Err(format!(
             "error execution phase control-plane: couldn't complete the static pod upgrade: open {path}: \
              no such file or directory"
-        ));
+        ).into());
     };
     let script = Script::default()
         .print(&format!("[upgrade/staticpods] Preparing for {} upgrade\n", quote(name)));
@@ -98,7 +98,7 @@ pub(super) fn upgrade(
 
 /// Appends a wait of up to five minutes until a component runs the image for `version`.
 pub(crate) fn wait_for_component(script: Script, name: &str, version: &str) -> Script {
-    let failure = Script::default().fail(&format_declined!(
+    let failure = Script::default().fail(declined!(
         "error execution phase control-plane: {name} did not start within 5m0s; the rollback to the \
          old manifest is not simulated"
     ));

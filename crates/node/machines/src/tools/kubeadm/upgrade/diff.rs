@@ -7,16 +7,17 @@ use crate::MANIFESTS;
 use crate::tools::kubeadm::{
     KubeadmArgs, MachineContext, ToolResult, reading_config_notice, settings,
 };
+use orrery_sim::Printout;
 
 /// Runs `kubeadm upgrade diff VERSION`.
 pub(super) fn run(
     version: &str,
     parsed: &KubeadmArgs<'_>,
     ctx: &MachineContext<'_>,
-) -> Result<ToolResult, String> {
+) -> Result<ToolResult, Printout> {
     let context = parsed.value("context-lines").and_then(|it| it.parse::<u16>().ok()).unwrap_or(0);
     if let Some(reason) = config_fetch_error("upgrade/diff", ctx) {
-        return Err(reason);
+        return Err(reason.into());
     }
     let version = state::resolve_version(version, ctx)?;
     let info = settings::of_cluster(parsed, ctx);

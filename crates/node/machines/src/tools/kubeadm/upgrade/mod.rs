@@ -19,6 +19,7 @@ use super::{
 };
 use crate::kubeadm::kubelet_config_of;
 use orrery_api::Timestamp;
+use orrery_sim::Printout;
 use orrery_userland::files::Entry;
 
 const SKIPPABLE: &str = "control-plane upload-config kubelet-config bootstrap-token addon \
@@ -32,7 +33,7 @@ pub(super) fn run(
     words: &[&str],
     parsed: &KubeadmArgs<'_>,
     ctx: &MachineContext<'_>,
-) -> Result<ToolResult, String> {
+) -> Result<ToolResult, Printout> {
     parsed.check_skipped(SKIPPABLE, "preflight upload-config kubeconfig")?;
     let version = |operands: &[&str]| match (operands, parsed.value("kubernetes-version")) {
         ([version], _) => Ok((*version).to_owned()),
@@ -46,8 +47,8 @@ pub(super) fn run(
         ["apply" | "node", "phase", rest @ ..] => apply::run_phase(rest, parsed, ctx),
         ["apply", rest @ ..] => apply::run(&version(rest)?, parsed, ctx),
         ["node"] => node::run(parsed, ctx),
-        ["node", other, ..] => Err(unknown_command(Some(other), "kubeadm upgrade node")),
-        other => Err(unknown_command(other.first(), "kubeadm upgrade")),
+        ["node", other, ..] => Err(unknown_command(Some(other), "kubeadm upgrade node").into()),
+        other => Err(unknown_command(other.first(), "kubeadm upgrade").into()),
     }
 }
 

@@ -9,21 +9,21 @@ use crate::tools::kubeadm::{
     KubeadmArgs, MachineContext, Script, ToolResult, is_master, reading_config_notice, warning,
 };
 use orrery_api::quote;
-use orrery_sim::Duration;
+use orrery_sim::{Duration, Printout};
 
 /// Runs `kubeadm upgrade node`.
 pub(super) fn run(
     parsed: &KubeadmArgs<'_>,
     ctx: &MachineContext<'_>,
-) -> Result<ToolResult, String> {
+) -> Result<ToolResult, Printout> {
     if ctx.files.entry("/etc/kubernetes/kubelet.conf").is_err() {
         return Err("couldn't create a Kubernetes client from file \"/etc/kubernetes/kubelet.conf\": \
                     failed to load admin kubeconfig: open /etc/kubernetes/kubelet.conf: no such file or \
                     directory"
-            .to_owned());
+            .into());
     }
     if let Some(reason) = config_fetch_error("upgrade", ctx) {
-        return Err(reason);
+        return Err(reason.into());
     }
     let advice = "The recommended value for \"bindAddress\" in \"KubeProxyConfiguration\" is: ::; the \
                   provided value is: 0.0.0.0";

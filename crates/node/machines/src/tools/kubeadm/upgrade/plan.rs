@@ -11,7 +11,7 @@ use crate::tools::kubeadm::{
     reading_config_notice,
 };
 use crate::tools::text::columns;
-use orrery_sim::Duration;
+use orrery_sim::{Duration, Printout};
 
 const RULE: &str = "_____________________________________________________________________";
 const STATES: &str = "\nThe table below shows the current state of component configs as understood by \
@@ -27,7 +27,7 @@ pub(super) fn run(
     wanted: Option<&str>,
     parsed: &KubeadmArgs<'_>,
     ctx: &MachineContext<'_>,
-) -> Result<ToolResult, String> {
+) -> Result<ToolResult, Printout> {
     let preamble = Script::default().print("[preflight] Running pre-flight checks.\n");
     let preamble = preamble.print(&reading_config_notice("upgrade/config"));
     if let Some(reason) = config_fetch_error("upgrade/init config", ctx) {

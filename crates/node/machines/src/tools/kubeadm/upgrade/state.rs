@@ -11,7 +11,7 @@ use crate::tools::kubeadm::{
 use orrery_api::types::{Node, Taint};
 use orrery_api::{Object, Resource, Typed, Value, quote};
 use orrery_images::Reference;
-use orrery_sim::SharedSort;
+use orrery_sim::{Printout, SharedSort};
 
 const CONTROL_PLANE: &str = "node-role.kubernetes.io/control-plane";
 const MANIFESTS: [&str; 3] = ["kube-apiserver", "kube-controller-manager", "kube-scheduler"];
@@ -127,7 +127,7 @@ pub(super) fn check_health(
 /// # Errors
 ///
 /// Fails if the version is malformed or too old for this kubeadm.
-pub(crate) fn resolve_version(text: &str, ctx: &MachineContext<'_>) -> Result<String, String> {
+pub(crate) fn resolve_version(text: &str, ctx: &MachineContext<'_>) -> Result<String, Printout> {
     let local_version = kubeadm_version(ctx);
     let plain = text.strip_prefix('v').unwrap_or(text);
     let parts = plain.split(['-', '+']).next().unwrap_or_default();
@@ -140,7 +140,7 @@ pub(crate) fn resolve_version(text: &str, ctx: &MachineContext<'_>) -> Result<St
                 "version {} doesn't match patterns for neither semantic version nor labels (stable, \
                  latest, ...)",
                 quote(text)
-            ));
+            ).into());
         }
     };
     let (major, minor, _) = parse_version(&local_version);
@@ -149,7 +149,7 @@ pub(crate) fn resolve_version(text: &str, ctx: &MachineContext<'_>) -> Result<St
         return Err(format!(
             "this version of kubeadm only supports deploying clusters with the control plane version >= \
              {major}.{min_minor}.0. Current version: v{version}"
-        ));
+        ).into());
     }
     Ok(version)
 }
@@ -164,7 +164,7 @@ pub(super) fn enforce_version_policies(
     cluster: &str,
     local_version: &str,
     is_forced: bool,
-) -> Result<(), String> {
+) -> Result<(), Printout> {
     let name = quote(&format!("v{target}"));
     let new = parse_version(target);
     let old = parse_version(cluster);
@@ -208,12 +208,12 @@ pub(super) fn enforce_version_policies(
             "the version argument is invalid due to these fatal errors:\n\n{}\nPlease fix the \
              misalignments highlighted above and try upgrading again",
             lines(&fatal)
-        )),
+        ).into()),
         (true, false) => Err(format!(
             "the version argument is invalid due to these errors:\n\n{}\nCan be bypassed if you pass \
              the --force flag",
             lines(&skippable)
-        )),
+        ).into()),
         (true, true) => Ok(()),
     }
 }
@@ -227,7 +227,8 @@ mod tests {
         let check = |target, cluster, local_version, reason: &str| {
             let error = enforce_version_policies(target, cluster, local_version, false)
                 .err()
-                .unwrap_or_default();
+                .unwrap_or_default()
+                .into_string();
             assert_eq!(error.matches("\t- ").count(), usize::from(!reason.is_empty()), "{error}");
             assert!(error.contains(reason), "{error}");
         };
@@ -243,7 +244,7 @@ mod tests {
         );
         assert!(
             enforce_version_policies("1.37.0", "1.35.4", "1.36.2", true)
-                .is_err_and(|reason| reason.contains("(37 > 36)"))
+                .is_err_and(|reason| reason.as_str().contains("(37 > 36)"))
         );
         assert_eq!(enforce_version_policies("1.36.3", "1.36.0", "1.36.2", true), Ok(()));
     }

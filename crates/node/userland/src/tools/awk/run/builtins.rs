@@ -104,8 +104,7 @@ impl AwkInterpreter<'_> {
             "%" => left % right,
             _ if right == 0.5 => left.sqrt(),
             _ if right != right.trunc() => {
-                self.error
-                    .get_or_insert_with(|| declined!("a fractional power is not simulated").into());
+                self.error.get_or_insert_with(|| declined!("a fractional power is not simulated"));
                 0.0
             }
             // Repeated multiplication gives the same digits on every platform.

@@ -13,8 +13,8 @@ pub(super) use self::io::{Input, Output};
 use super::ast::{AwkProgram, Expr, Pattern, Statement};
 use super::value::Val;
 use crate::regex::{Regex, Syntax};
-use orrery_sim::VecMap;
 use orrery_sim::budget::{Budget, Exceeded, check_size};
+use orrery_sim::{Printout, VecMap};
 
 /// The bytes of a string that cost one step to copy.
 const BYTES_PER_STEP: usize = 256;
@@ -39,7 +39,7 @@ pub(super) struct AwkInterpreter<'a> {
     /// Whether a rule ran `exit` before the end of input.
     pub has_exited: bool,
     /// The fatal error that ended the program.
-    pub error: Option<String>,
+    pub error: Option<Printout>,
     budget: Budget,
     /// The bytes held by variables and arrays.
     stored_bytes: usize,
@@ -167,7 +167,7 @@ impl<'a> AwkInterpreter<'a> {
     /// Records an exceeded limit. Returns whether the program may go on.
     fn check(&mut self, result: Result<(), Exceeded>) -> bool {
         if let Err(limit) = result {
-            self.error.get_or_insert_with(|| limit.to_string());
+            self.error.get_or_insert_with(|| limit.printout());
         }
         self.error.is_none()
     }
@@ -422,7 +422,7 @@ impl<'a> AwkInterpreter<'a> {
             .then(|| Regex::compile(source, Syntax::Awk, false))?
             .ok();
         if regex.is_none() {
-            self.error = Some(format!("bad regex '{source}'"));
+            self.error = Some(format!("bad regex '{source}'").into());
         }
         regex
     }

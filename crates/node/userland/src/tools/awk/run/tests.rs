@@ -10,7 +10,7 @@ fn printed(interpreter: &AwkInterpreter<'_>) -> String {
 #[test]
 fn programs_run() {
     let check = |source: &str, text: &str, expected: &str| {
-        let program = parse(source).unwrap_or_else(|near| panic!("{source}: near {near}"));
+        let program = parse(source).unwrap_or_else(|near| panic!("{source}: near {near:?}"));
         let mut interpreter = AwkInterpreter::new(&program);
         interpreter.run(vec![Input::File("", text)]);
         assert_eq!(printed(&interpreter), expected, "{source}");
@@ -33,7 +33,7 @@ fn programs_run() {
 }
 
 /// Runs a program on one line, with the stack of WebAssembly.
-fn run(source: String) -> Result<String, String> {
+fn run(source: String) -> Result<String, Printout> {
     let run = move || {
         let program = parse(&source)?;
         let mut interpreter = AwkInterpreter::new(&program);
@@ -69,7 +69,6 @@ fn limits_are_named() {
         ("(".repeat(30_000), "nesting"),
     ] {
         let error = run(source).unwrap_err();
-        let start = orrery_sim::declined!("simulation limit");
-        assert!(error.starts_with(start) && error.contains(limit), "{error}");
+        assert!(error.is_declined() && error.as_str().contains(limit), "{error:?}");
     }
 }

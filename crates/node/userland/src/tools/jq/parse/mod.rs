@@ -10,7 +10,7 @@ use super::filter::{Dialect, Filter, Function, JqProgram, Link, Pattern};
 use super::value::Json;
 use orrery_api::Str;
 use orrery_sim::budget::Budget;
-use orrery_sim::declined;
+use orrery_sim::{Printout, declined};
 
 /// Binary operators by precedence, lowest first.
 const PRECEDENCE: [&str; 9] =
@@ -18,7 +18,7 @@ const PRECEDENCE: [&str; 9] =
 const YQ_PRECEDENCE: [&str; 9] =
     [",", "or", "and", "|", "= |= += -= *=", "== != <= >= < >", "//", "+ -", "* / %"];
 
-type ParseResult<T = Filter> = Result<T, String>;
+type ParseResult<T = Filter> = Result<T, Printout>;
 
 /// Parses a filter that may use the given variables.
 pub(super) fn parse(
@@ -70,11 +70,11 @@ impl<'a> Parser<'a> {
     fn syntax_error<T>(&mut self) -> ParseResult<T> {
         let near: String = self.peek().chars().take(10).collect();
         let near = if near.is_empty() { "end of file".to_owned() } else { format!("'{near}'") };
-        Err(format!("syntax error, unexpected {near}"))
+        Err(format!("syntax error, unexpected {near}").into())
     }
 
     fn nested<T>(&mut self, parse: &dyn Fn(&mut Self) -> ParseResult<T>) -> ParseResult<T> {
-        self.budget.enter().map_err(|limit| limit.to_string())?;
+        self.budget.enter()?;
         let names = self.scope.len();
         let parsed = parse(self);
         self.scope.truncate(names);
@@ -154,7 +154,7 @@ impl<'a> Parser<'a> {
         }
         let pattern = self.pattern()?;
         if self.eat("ireduce") || self.eat("?//") {
-            return Err(declined!("ireduce and ?// are not simulated").to_owned());
+            return Err(declined!("ireduce and ?// are not simulated"));
         }
         self.expect("|")?;
         self.declare(&pattern);
@@ -177,7 +177,7 @@ impl<'a> Parser<'a> {
         }
         self.expect(":")?;
         // Each parameter may nest the body in a binding.
-        given.iter().try_for_each(|_| self.budget.enter()).map_err(|limit| limit.to_string())?;
+        given.iter().try_for_each(|_| self.budget.enter())?;
         let parameters: Vec<Str> =
             given.iter().map(|it| it.trim_start_matches('$').into()).collect();
         let names = self.scope.len();

@@ -6,7 +6,7 @@ use super::super::filter::{Dialect, Filter};
 use super::super::run::BUILTINS;
 use super::{ParseResult, Parser};
 use orrery_api::Str;
-use orrery_sim::format_declined;
+use orrery_sim::declined;
 use orrery_sim::support::{Support, Table};
 
 const LIBRARY: &str = include_str!("../library.jq");
@@ -28,7 +28,7 @@ fn find(library: &'static str, name: &str, arity: usize) -> Option<&'static str>
 impl Parser<'_> {
     pub(super) fn resolve(&mut self, name: Str, args: Vec<Filter>) -> ParseResult {
         let arity = args.len();
-        self.budget.step(self.scope.len() as u64 + 100).map_err(|limit| limit.to_string())?;
+        self.budget.step(self.scope.len() as u64 + 100)?;
         if self.scope.iter().any(|known| known.0 == name && known.1 == arity) {
             return Ok(Filter::Call(name, args));
         }
@@ -36,8 +36,8 @@ impl Parser<'_> {
         let signature = format!("{name}/{arity}");
         let table = Table::of(SUPPORT, if is_yq { "yq operators" } else { "jq functions" });
         match table.support(&name) {
-            Some(Support::NotSimulated) => return Err(format_declined!("{name} is not simulated")),
-            None if is_yq => return Err(format!("lexer: invalid input text \"{name}\"")),
+            Some(Support::NotSimulated) => return Err(declined!("{name} is not simulated")),
+            None if is_yq => return Err(format!("lexer: invalid input text \"{name}\"").into()),
             _ => {}
         }
         let own = find(YQ_LIBRARY, &name, arity).filter(|_| is_yq);
@@ -47,8 +47,8 @@ impl Parser<'_> {
         self.reads_inputs |= matches!(name.as_str(), "input" | "inputs");
         match BUILTINS.split(' ').any(|known| known == signature) {
             true => Ok(Filter::Builtin(name, args)),
-            false if name.starts_with('$') => Err(format!("{name} is not defined")),
-            false => Err(format!("{signature} is not defined")),
+            false if name.starts_with('$') => Err(format!("{name} is not defined").into()),
+            false => Err(format!("{signature} is not defined").into()),
         }
     }
 

@@ -69,7 +69,7 @@ impl Parser<'_> {
                 Ok(Filter::Label(label, self.pipe()?.into()))
             }
             "break" => self.name().map(Filter::Break),
-            "import" | "include" => Err(declined!("modules are not simulated").to_owned()),
+            "import" | "include" => Err(declined!("modules are not simulated")),
             _ if name.starts_with('@') && self.peek().starts_with('"') => self.string(&name),
             _ => self.call(name),
         }

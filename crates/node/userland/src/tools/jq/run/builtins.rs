@@ -89,9 +89,7 @@ impl Evaluator<'_> {
                 Json::Number(if *exponent < 0.0 { 1.0 / power } else { power })
             }
             ("pow", ..) => {
-                return Err(declined!("pow is simulated only for whole exponents")
-                    .to_owned()
-                    .into());
+                return Err(declined!("pow is simulated only for whole exponents").into());
             }
             ("$ENV", ..) => self.global(name),
             ("now", ..) => Json::Number(self.now),

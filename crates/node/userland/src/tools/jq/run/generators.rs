@@ -32,7 +32,7 @@ impl<'p> Evaluator<'p> {
                 for count in self.values(&args[0], &input.value, scope)? {
                     let count = count.as_number().unwrap_or_default() as usize;
                     let (items, end) = self.outputs(&args[1], input, scope);
-                    let is_cut = items.len() >= count && !matches!(end, Err(Stop::Limit(_)));
+                    let is_cut = items.len() >= count && !matches!(end, Err(Stop::Declined(_)));
                     out.extend(items.into_iter().take(count));
                     if !is_cut {
                         end?;

@@ -19,6 +19,7 @@ use std::rc::Rc;
 use super::filter::{Dialect, Filter, Function, JqProgram, Link, Pattern};
 use super::value::{ITEM_BYTES, Json};
 use orrery_api::Str;
+use orrery_sim::Printout;
 use orrery_sim::budget::{Budget, Exceeded, check_depth, check_size};
 
 pub(super) use builtins::BUILTINS;
@@ -33,12 +34,19 @@ pub(super) enum Stop {
     Break(Str),
     /// The end of the program, with this exit code.
     Halt(i32),
-    Limit(Exceeded),
+    /// What is not simulated, or beyond a limit. A `try` that caught it would give a wrong answer.
+    Declined(Printout),
 }
 
 impl From<Exceeded> for Stop {
     fn from(limit: Exceeded) -> Self {
-        Self::Limit(limit)
+        Self::Declined(limit.into())
+    }
+}
+
+impl From<Printout> for Stop {
+    fn from(text: Printout) -> Self {
+        if text.is_declined() { Self::Declined(text) } else { text.into_string().into() }
     }
 }
 
@@ -377,7 +385,7 @@ impl<'p> Evaluator<'p> {
     ) -> Outcome {
         let mut left = self.outputs(first, input, scope);
         for (at, link) in links.iter().enumerate() {
-            if let Err(Stop::Limit(_)) = left.1 {
+            if let Err(Stop::Declined(_)) = left.1 {
                 return left.1;
             }
             self.step(1)?;

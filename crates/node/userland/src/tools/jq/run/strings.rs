@@ -6,7 +6,7 @@ use super::paths::items_of;
 use super::{Evaluator, Outcome};
 use orrery_api::{Timestamp, base64, parse_rfc3339};
 use orrery_sim::budget::check_size;
-use orrery_sim::format_declined;
+use orrery_sim::{declined, wrap};
 use regex_lite::{Match, RegexBuilder};
 
 /// Maximum size of a compiled regular expression, in bytes, and its number of groups.
@@ -27,7 +27,7 @@ impl Evaluator<'_> {
             ("tonumber", Json::Number(_), _) => input.clone(),
             ("tonumber" | "fromjson", Json::Text(text), _) => {
                 let value = json::parse(text)
-                    .map_err(|error| format!("{error} (while parsing '{text}')"))?;
+                    .map_err(|error| wrap!(error, "{error} (while parsing '{text}')"))?;
                 return Ok(Some(value).filter(|it| name == "fromjson" || it.as_number().is_some()));
             }
             ("ascii_downcase", Json::Text(text), _) => text.to_ascii_lowercase().into(),
@@ -98,7 +98,7 @@ impl Evaluator<'_> {
             .build();
         let regex =
             regex.ok().filter(|regex| regex.captures_len() <= GROUPS_MAX).ok_or_else(|| {
-                format_declined!("{pattern} is not a valid regex, or is one that is not simulated")
+                declined!("{pattern} is not a valid regex, or is one that is not simulated")
             })?;
         let describe = |found: Option<Match>, keys, last| {
             let offset = found.map_or(-1.0, |it| text[..it.start()].chars().count() as f64);
