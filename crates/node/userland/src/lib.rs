@@ -8,12 +8,14 @@
 //!   the same, instead of running each.
 //! - `tools` has the utilities. `jq` and `yq` share an evaluator of our own, because the crate
 //!   `jaq` cannot bound its steps, memory or stack.
+//! - `dry_run` finds out what a script would do, without its programs.
 //! - `getopt` parses the flags of every simulated program except kubectl and etcdctl.
 //!
 //! Invariant: work per simulated instant is bounded. Busy processes are throttled with exponential
 //! backoff, and a command that buffers more than [`BYTES_MAX`] fails.
 
 mod device;
+pub mod dry_run;
 pub mod files;
 pub mod getopt;
 pub mod glob;
@@ -156,6 +158,12 @@ pub trait World: Files {
 
     /// Learns that the running process declines something, wherever it sends the message.
     fn on_declined(&mut self, _message: &str) {}
+
+    /// Learns that a shell runs a builtin or a program.
+    fn on_command(&mut self, _argv: &[Str]) {}
+
+    /// Learns that a shell has expanded a variable that is not set.
+    fn on_unset_variable(&mut self) {}
 
     /// Learns that the shell of the running process has not found a program.
     fn on_missing_program(&mut self, _name: &Str) {}

@@ -75,7 +75,7 @@ impl Container<'_> {
             {
                 true
             }
-            () if script.is_trivial() && script.commands().next().is_some() => true,
+            () if script.is_trivial() => true,
             () if hosts.contains(&Host::Outside) && !has_bad_config => false,
             // The start is repeated with the workloads that it waits for.
             () if !hosts.is_empty() && matches!(cause, Some(Cause::UnknownHost(_))) => true,
@@ -85,8 +85,7 @@ impl Container<'_> {
             () if self.is_file_error(failure) => true,
             () => match failure.symptom {
                 Symptom::Probe => {
-                    self.misses_own_file(script)
-                        || script.only_connects() && !script.text.contains('$')
+                    self.misses_own_file(script) || script.only_connects() && !script.is_uncertain()
                 }
                 Symptom::Ends => {
                     is_server || self.image().base().is_some() && failure.missed_programs.is_empty()
@@ -115,7 +114,7 @@ impl Container<'_> {
             self.spec.at("command").items().iter().chain(self.spec.at("args").items()).next();
         self.image().known().is_some_and(|image| match first.map(Value::text) {
             None => true,
-            Some(_) if script.is_shell => script.commands().next().is_none(),
+            Some(_) if script.is_shell() => script.is_empty(),
             Some(first) => {
                 image.server().is_some() && (first.starts_with('-') || image.is_own_program(first))
             }
@@ -127,7 +126,7 @@ impl Container<'_> {
         let image = self.image();
 
         let is_described = self.behavior().is_some_and(|it| it.stated("tools").is_some());
-        let installs = self.program().commands().any(|it| PACKAGE_MANAGERS.contains(it[0]));
+        let installs = self.program().programs().any(|it| PACKAGE_MANAGERS.contains(it));
         let is_common = |tool: &str| COMMON_TOOLS.contains(tool) && !image.has(tool, false);
         let mut missed = failure.missed_programs.iter();
         missed.any(|it| is_described || !installs && is_common(base_name(it)))
@@ -165,10 +164,10 @@ impl Container<'_> {
         };
         let may_read = |path: &str| {
             ["/etc", "/usr", "/docker-entrypoint"].iter().any(|it| path.starts_with(it))
-                || script.text.contains(path)
+                || script.words().any(|it| it.contains(path))
                 || failure.is_about_file_in(path)
                 || serves_files && !failure.is_port_closed
-                || script.is_shell
+                || script.is_shell()
         };
         self.echoes_made_up_value(&failure.last_line)
             || self.mounts().any(|(path, volume)| is_made_up(volume) && may_read(path))
@@ -206,7 +205,7 @@ impl Container<'_> {
     /// Returns whether a probe looks for a temporary file that no simulated command has left.
     fn misses_own_file(&self, probe: &Script) -> bool {
         probe.runs_only("[ cat ls stat test")
-            && probe.text.contains("/tmp/")
+            && probe.words().any(|it| it.starts_with("/tmp/"))
             && self.program().runs_only("rm touch")
     }
 

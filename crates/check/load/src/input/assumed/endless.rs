@@ -3,6 +3,7 @@
 //! It may wait for a file or an answer of its neighbor's, so it runs twice: alone with empty
 //! volumes, and with every file that it names and an answer to every request.
 
+use std::collections::BTreeSet;
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
@@ -27,18 +28,20 @@ pub(in crate::input) fn is_endless(input: &Input, item: &Item, spec: &Value) -> 
     let mounts = spec.at("volumeMounts").items().iter().map(|it| it.at("mountPath").text());
     let mounts: Vec<&str> = mounts.map(|it| it.trim_end_matches('/')).collect();
     let empty = mounts.iter().map(|it| format!("{it}/.keep"));
-    let words = script.text.split(|c: char| !c.is_alphanumeric() && !"/._-".contains(c));
-    let words: Vec<&str> = words.filter(|it| !base_name(it).is_empty()).take(WORDS_MAX).collect();
+    let words: BTreeSet<&str> = script.words().filter(|it| !base_name(it).is_empty()).collect();
+    let text: String = words.iter().flat_map(|it| [it, "\n"]).collect();
     let within = |mount: &str, word: &str| match word.starts_with(&format!("{mount}/")) {
         true => word.to_owned(),
         false => format!("{mount}/{}", base_name(word)),
     };
-    let named = mounts.iter().flat_map(|mount| words.iter().map(move |word| within(mount, word)));
-    // Each file holds the script, and so any word that the script looks for in it.
-    let file = |path: String| (Str::from(path), Str::from(&script.text));
+    let named = mounts
+        .iter()
+        .flat_map(|mount| words.iter().take(WORDS_MAX).map(move |word| within(mount, word)));
+    // Each file holds the script's words, and so any that the script looks for in it.
+    let file = |path: String| (Str::from(path), Str::from(&text));
     Some(
         container.runs_on(empty.map(file).collect(), None)?
-            && container.runs_on(named.map(file).collect(), Some(&script.text))?,
+            && container.runs_on(named.map(file).collect(), Some(&text))?,
     )
 }
 

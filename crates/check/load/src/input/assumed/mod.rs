@@ -1,7 +1,7 @@
 //! Assumes that a command succeeds if it fails only for what Orrery or the input does not have.
 //!
 //! Every command first runs as it is written. `symptoms` finds those that failed in a start or
-//! after it, and `blame` tells from the `script` and its output whether the manifest is plainly at
+//! after it, and `blame` tells from a dry run of the `script` and the stated causes whether the manifest is plainly at
 //! fault. Any other is replaced by an unknown program, and the start is repeated.
 //!
 //! Invariant: each part of a container is replaced at most once, so the repetition ends.
@@ -22,7 +22,7 @@ use orrery_api::{Resource, Value};
 use orrery_app::references::containers;
 use orrery_finding_texts::stress::supply as texts;
 use orrery_images::assumed::is_addon;
-use orrery_images::{Image, ResolvedImage};
+use orrery_images::{Image, ResolvedImage, listed};
 use orrery_lang::{Message, Texts};
 use orrery_scenario::user_file::template_path;
 use script::Script;
@@ -262,8 +262,8 @@ impl Assumption {
             seconds => command(&["sh", "-c", &format!("sleep {seconds}; exec {PROGRAM}")]),
         };
         for probe in PROBES {
-            let written = container.at(probe).at("exec").at("command");
-            if !written.is_null() && !Script::of(written.items()).is_trivial() {
+            let written = listed(container.at(probe).at("exec").at("command"));
+            if !written.is_empty() && !Script::of(&written, &[], &[]).is_trivial() {
                 *container.entry_path(&[probe, "exec", "command"]) = command(&[PROGRAM]);
             }
         }

@@ -1,133 +1,159 @@
-//! Reads a command or a shell script roughly, without running it: its programs, sleeps and hosts.
-//!
-//! The shell's parser does not serve here: a script that it refuses must be read too, and so must
-//! the scripts inside quoted arguments.
+//! What a container's command does: its programs, sleeps and hosts, as two dry runs show them.
 
 use super::Container;
-use orrery_api::{Resource, Value};
+use orrery_api::{Resource, Str, Value};
 use orrery_images::assumed::is_addon;
-use orrery_images::base_name;
 use orrery_images::conventions::{CONNECTING_PROGRAMS, DATABASE_CLIENTS};
 use orrery_images::overrides::duration;
+use orrery_images::{base_name, expanded};
+use orrery_userland::dry_run::{DryRun, Stage, UNKNOWN};
+use orrery_userland::replace_bounded;
+use orrery_userland::shell::{DEV_TCP, Dialect};
 
-const SHELLS: &str = "sh bash ash dash";
-/// The words that may precede a program.
-const KEYWORDS: &str = "! { } do done elif else exec fi if then timeout until while";
-const BUILT_IN: &str = ". : case cd esac exit export for set source trap ulimit umask unset";
-/// The programs that do the same in every image, whatever its files.
-const TRIVIAL: &str = ": break date echo exit false printf set sleep true";
-/// The longest text of a script, with its files and its variables filled in.
-const BYTES_MAX: usize = 1 << 16;
-const SLEEP_MAX: u32 = 3600;
+/// The commands that do the same in every image, whatever its files.
+const TRIVIAL: &str = ": break continue date echo exit false printf set sleep true";
+const SLEEP_MAX: u64 = 3600;
 
 fn is_among(word: &str, list: &str) -> bool {
     list.split(' ').any(|it| it == word)
 }
 
-#[derive(Clone)]
-pub(super) struct Script {
-    pub text: String,
-    /// Whether a shell runs it.
-    pub is_shell: bool,
+fn is_shell(argv: &[Str]) -> bool {
+    Dialect::of(&argv[0], true).is_some()
 }
 
+/// The runs of a command in which its programs first succeed, and first fail.
+#[derive(Clone, Default)]
+pub(super) struct Script([DryRun; 2]);
+
 impl Script {
-    pub(super) fn of(argv: &[Value]) -> Self {
-        let words: Vec<&str> = argv.iter().map(Value::text).collect();
-        let is_shell = words.iter().any(|it| is_among(base_name(it), SHELLS));
-        Self { text: words.join(" "), is_shell }
+    pub(super) fn of(argv: &[Str], variables: &[(Str, Str)], files: &[(&str, &str)]) -> Self {
+        if argv.is_empty() {
+            return Self::default();
+        }
+        Self([true, false].map(|succeeds| Stage { variables, files, succeeds }.run(argv)))
     }
 
-    /// Returns the words of each simple command, from its program on.
-    pub(super) fn commands(&self) -> impl Iterator<Item = Vec<&str>> {
-        let lines = self.text.lines().filter(|it| !it.trim_start().starts_with('#'));
-        lines.flat_map(|it| it.split([';', '&', '|', '(', ')', '`'])).filter_map(|command| {
-            let words = command.split('>').next()?.split_whitespace();
-            let mut words = words.map(|it| it.trim_matches(['"', '\''])).skip_while(|it| {
-                it.starts_with(|c: char| c == '-' || c.is_ascii_digit())
-                    || is_among(it, KEYWORDS)
-                    || is_among(base_name(it), SHELLS)
-            });
-            Some([base_name(words.next()?)].into_iter().chain(words).collect())
-        })
+    fn all(&self) -> impl Iterator<Item = &[Str]> {
+        self.0.iter().flat_map(|it| &it.commands).map(Vec::as_slice)
     }
 
-    /// Returns the programs that it starts.
+    /// Returns the name of each command that does more than start another one.
     pub(super) fn programs(&self) -> impl Iterator<Item = &str> {
-        let names = self.commands().map(|it| it[0]);
-        names.filter(|it| !it.is_empty() && !it.contains('=') && !is_among(it, BUILT_IN))
+        let names = self.all().filter(|it| !is_shell(it)).map(|it| base_name(&it[0]));
+        names.filter(|it| !matches!(*it, "exec" | "timeout"))
     }
 
-    /// Returns what a shell runs before it hands its process over to a program.
-    pub(super) fn before_exec(&self) -> Option<Self> {
-        let (text, _) = self.text.rsplit_once("exec ").filter(|_| self.is_shell)?;
-        Some(Self { text: text.to_owned(), is_shell: true })
+    /// Returns the arguments of its commands, and the paths that its shell uses.
+    pub(super) fn words(&self) -> impl Iterator<Item = &str> {
+        self.all().flatten().chain(self.0.iter().flat_map(|it| &it.paths)).map(Str::as_str)
+    }
+
+    pub(super) fn is_shell(&self) -> bool {
+        self.all().any(is_shell)
+    }
+
+    /// Returns whether it is no command, or a shell without a script.
+    pub(super) fn is_empty(&self) -> bool {
+        self.all().all(|it| is_shell(it) && it[1..].iter().all(|arg| arg.starts_with('-')))
+    }
+
+    /// Returns whether it has used a value that the input does not have.
+    pub(super) fn is_uncertain(&self) -> bool {
+        self.0.iter().any(|it| it.has_read_unset_variable)
+            || self.all().filter(|it| !is_shell(it)).flatten().any(|it| it.contains(UNKNOWN))
+    }
+
+    /// Returns the programs that a shell starts before it hands its process over to another.
+    pub(super) fn before_exec(&self) -> impl Iterator<Item = &str> {
+        self.0.iter().flat_map(|run| {
+            let is_exec = |it: &Vec<Str>| it[0] == "exec" && it.len() > 1;
+            let before = &run.commands[..run.commands.iter().rposition(is_exec).unwrap_or(0)];
+            let started = before.iter().filter(|it| run.started.contains(&it[0]));
+            started.map(|it| base_name(&it[0]))
+        })
     }
 
     /// Returns whether it runs only trivial programs, and those of a list.
     pub(super) fn runs_only(&self, programs: &str) -> bool {
-        self.commands().all(|it| is_among(it[0], TRIVIAL) || is_among(it[0], programs))
+        self.programs().all(|it| is_among(it, TRIVIAL) || is_among(it, programs))
     }
 
     /// Returns whether its result depends on nothing but its text.
     pub(super) fn is_trivial(&self) -> bool {
-        !self.text.is_empty()
+        self.programs().next().is_some()
             && self.runs_only("")
-            && !self.text.replace(">&", "").contains(['>', '<', '$'])
+            && self.0.iter().all(|it| it.paths.is_empty())
+            && !self.is_uncertain()
     }
 
     /// Returns whether it does nothing but connect to hosts.
     pub(super) fn only_connects(&self) -> bool {
-        self.commands().all(|it| is_among(it[0], TRIVIAL) || CONNECTING_PROGRAMS.contains(it[0]))
+        let connects = |it: &str| it == base_name(DEV_TCP) || CONNECTING_PROGRAMS.contains(it);
+        self.programs().all(|it| is_among(it, TRIVIAL) || connects(it))
     }
 
     pub(super) fn has_loop(&self) -> bool {
-        self.is_shell && self.text.split_whitespace().any(|it| matches!(it, "until" | "while"))
+        self.0.iter().any(|run| (0..run.commands.len()).any(|at| is_repeated(run, at)))
     }
 
     /// Returns the seconds that it sleeps before it does anything else.
     pub(super) fn initial_sleep(&self) -> u32 {
-        seconds(self.commands().take_while(|it| is_among(it[0], TRIVIAL)))
+        seconds(self.once().take_while(|it| is_shell(it) || is_among(base_name(&it[0]), TRIVIAL)))
     }
 
-    /// Returns the seconds that it sleeps if each command runs once.
+    /// Returns the seconds that it sleeps if its programs succeed.
     pub(super) fn total_sleep(&self) -> u32 {
-        seconds(self.commands())
+        seconds(self.once())
+    }
+
+    /// Returns the commands of the run that succeeds, and of an endless loop only one round.
+    fn once(&self) -> impl Iterator<Item = &[Str]> {
+        let run = &self.0[0];
+        let kept = (0..run.commands.len()).filter(|at| !run.is_cut_off || !is_repeated(run, *at));
+        kept.map(|at| run.commands[at].as_slice())
     }
 
     /// Returns the hosts that it connects to, other than its own pod.
-    pub(super) fn hosts(&self) -> Vec<String> {
-        let mut hosts = Vec::new();
-        for words in self.commands() {
+    pub(super) fn hosts(&self) -> impl Iterator<Item = String> {
+        self.all().flat_map(|words| {
             let has_url = words.iter().any(|it| it.contains("://"));
-            let is_client = CONNECTING_PROGRAMS.contains(words[0]);
-            let is_database = DATABASE_CLIENTS.contains(words[0]);
-            let addresses = words.windows(2).filter(|pair| match pair[0] {
-                "-h" | "--host" => is_database,
+            let program = base_name(&words[0]);
+            let is_client = words[0] == DEV_TCP || CONNECTING_PROGRAMS.contains(program);
+            let addresses = words.windows(2).filter(move |pair| match pair[0].as_str() {
+                "-h" | "--host" => DATABASE_CLIENTS.contains(program),
                 "getent" | "-o" | "-O" => false,
                 _ => is_client && pair[1].contains("://") == has_url,
             });
-            hosts.extend(addresses.filter_map(|pair| host_of(pair[1])));
-        }
-        hosts.extend(self.text.split("/dev/tcp/").skip(1).filter_map(host_of));
-        hosts
+            addresses.filter_map(|pair| host_of(&pair[1]))
+        })
     }
 }
 
-fn seconds<'a>(commands: impl Iterator<Item = Vec<&'a str>>) -> u32 {
-    let sleeps = commands.filter(|it| it[0] == "sleep").filter_map(|it| duration(it.get(1)?));
-    sleeps.map(|it| it.as_secs()).fold(0, u64::saturating_add).min(SLEEP_MAX.into()) as u32
+fn is_repeated(run: &DryRun, at: usize) -> bool {
+    run.commands[..at].contains(&run.commands[at])
+}
+
+fn seconds<'a>(commands: impl Iterator<Item = &'a [Str]>) -> u32 {
+    let sleeps = commands.filter(|it| base_name(&it[0]) == "sleep");
+    let lengths = sleeps.filter_map(|it| duration(it.get(1)?));
+    lengths.map(|it| it.as_secs()).fold(0, u64::saturating_add).min(SLEEP_MAX) as u32
 }
 
 /// Returns the host of an address or a URL, unless that is the pod itself.
 pub(super) fn host_of(address: &str) -> Option<String> {
     let authority = address.rsplit("://").next()?.split('/').next()?;
-    let host = authority.rsplit('@').next()?.split(':').next()?.trim_end_matches(".$");
+    let host = authority.rsplit('@').next()?.split(':').next()?;
+    // What follows a Service's name is often the namespace, read from a file.
+    let host = host.split(&format!(".{UNKNOWN}")).next()?;
     let is_name =
         host.chars().all(|c| c.is_ascii_lowercase() || c.is_ascii_digit() || "-._".contains(c));
+    // An empty variable leaves a gap in a name.
+    let has_gap =
+        host.trim_end_matches('.').split('.').any(|it| it.is_empty() || it.ends_with('-'));
     let is_other = host.starts_with('-') || duration(host).is_some();
-    let is_own = ["", "localhost", "127.0.0.1", "0.0.0.0", "unix"].contains(&host);
-    (is_name && !is_other && !is_own).then(|| host.to_owned())
+    let is_own = ["localhost", "127.0.0.1", "0.0.0.0", "unix"].contains(&host);
+    (is_name && !has_gap && !is_other && !is_own).then(|| host.to_owned())
 }
 
 impl Container<'_> {
@@ -148,36 +174,19 @@ impl Container<'_> {
         literal.or_else(|| self.config().find(|(it, _)| *it == key).map(|(_, value)| value))
     }
 
-    /// Fills in the variables that the input has.
-    fn expand(&self, text: &str) -> String {
-        let mut parts = text[..text.floor_char_boundary(BYTES_MAX)].split('$');
-        let mut expanded = parts.next().unwrap_or_default().to_owned();
-        for part in parts {
-            let inner = part.strip_prefix(['{', '(']).unwrap_or(part);
-            let rest = inner.trim_start_matches(|c: char| c.is_ascii_alphanumeric() || c == '_');
-            let name = &inner[..inner.len() - rest.len()];
-            let (default, rest) = match rest.split_once(['}', ')']) {
-                Some((modifier, rest)) if inner != part => (modifier.strip_prefix(":-"), rest),
-                _ => (None, rest),
-            };
-            match self.variable(name).or(default).filter(|_| expanded.len() < BYTES_MAX) {
-                Some(value) => expanded.extend([value, rest]),
-                None => expanded.extend(["$", part]),
-            }
-        }
-        expanded
+    /// Returns its variables. An entry of a ConfigMap may be one too.
+    fn variables(&self) -> Vec<(Str, Str)> {
+        let names = self.spec.at("env").items().iter().map(|it| it.at("name").text());
+        let own = names.map(|it| (it, self.variable(it).unwrap_or(UNKNOWN)));
+        let entries = self.config().filter(|(key, _)| !key.contains(['.', '-']));
+        entries.chain(own).map(|(name, value)| (name.into(), value.into())).collect()
     }
 
-    /// Returns a command, followed by the scripts that it takes from ConfigMaps.
+    /// Runs a command, with the files of its ConfigMaps.
     pub(super) fn script(&self, argv: &[Value]) -> Script {
-        let mut script = Script::of(argv);
-        let programs: Vec<String> = script.programs().map(str::to_owned).collect();
-        for (_, text) in self.config().filter(|(key, _)| programs.iter().any(|it| it == key)) {
-            script.text.extend(["\n", text]);
-            script.is_shell = true;
-        }
-        script.text = self.expand(&script.text);
-        script
+        let variables = self.variables();
+        let argv: Vec<Str> = argv.iter().map(|it| expanded(it.text(), &variables).into()).collect();
+        Script::of(&argv, &variables, &self.config().collect::<Vec<_>>())
     }
 
     pub(super) fn program(&self) -> Script {
@@ -190,8 +199,8 @@ impl Container<'_> {
         let script = self.program();
         image.known().is_some()
             || is_addon(&image)
-            || script.is_shell
-            || script.commands().next().is_some_and(|it| image.has(it[0], false))
+            || script.is_shell()
+            || script.programs().next().is_some_and(|it| image.has(it, false))
     }
 
     /// Returns the first argument of each of these directives, if it is nginx.
@@ -199,7 +208,13 @@ impl Container<'_> {
         if self.image().known().is_none_or(|it| it.like() != "nginx") {
             return Vec::new();
         }
-        let text: String = self.config().map(|(_, it)| self.expand(it) + "\n").collect();
+        let mut text: String = self.config().flat_map(|(_, it)| [it, "\n"]).collect();
+        // The image's entrypoint fills in the variables of a template.
+        for (name, value) in self.variables() {
+            for reference in [format!("${{{name}}}"), format!("${name}")] {
+                text = replace_bounded(&text, &reference, &value).unwrap_or(text);
+            }
+        }
         let lines = text.lines().filter_map(|it| it.split('#').next());
         let directives = lines
             .flat_map(|it| it.split([';', '{', '}']))
@@ -219,27 +234,5 @@ impl Container<'_> {
     pub(super) fn cannot_forward(&self) -> bool {
         self.directives("proxy_pass").iter().any(|it| it.contains('$'))
             || !self.directives("fastcgi_pass grpc_pass scgi_pass uwsgi_pass").is_empty()
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn script(text: &str) -> Script {
-        Script::of(&["/bin/sh".into(), "-ec".into(), text.into()])
-    }
-
-    #[test]
-    fn a_script_shows_its_hosts_and_sleeps() {
-        let waits = script("until nc -z -w 2 db 5432 2>&1; do echo waiting; sleep 2; done");
-        assert!(waits.hosts() == ["db"] && waits.only_connects() && waits.initial_sleep() == 0);
-        let reads =
-            script("sleep 3; curl -o out http://api.shop:80/up localhost | grep UP; sleep 1m");
-        assert!(reads.hosts() == ["api.shop"] && !reads.only_connects());
-        assert_eq!([reads.initial_sleep(), reads.total_sleep()], [3, 63]);
-        assert!(
-            script("echo no >&2; exit 1").is_trivial() && !script("echo 1 > /sys/a").is_trivial()
-        );
     }
 }

@@ -69,7 +69,7 @@ impl Failure {
 
     /// Returns the same failure, for a program that the runtime could not execute.
     fn unexecutable(mut self) -> Self {
-        let program = Str::from(self.script.text.split(' ').next().unwrap_or_default());
+        let program = Str::from(self.script.words().next().unwrap_or_default());
         self.missed_programs.push(program.clone());
         Self { cause: Some(Cause::UnknownProgram(program)), is_unexecutable: true, ..self }
     }
@@ -126,7 +126,7 @@ pub(super) fn failures(container: Container<'_>, driver: &Driver, pod: &Object) 
 /// Returns whether a container still runs commands that Orrery interprets, which can yet fail.
 pub(super) fn may_fail_later(container: Container<'_>, driver: &Driver, pod: &Object) -> bool {
     let script = container.program();
-    let is_interpreted = script.commands().next().is_some()
+    let is_interpreted = !script.is_empty()
         && !script.is_trivial()
         && container.is_simulated()
         && !container.runs_default_program(&script)
@@ -297,8 +297,7 @@ impl<'a> Seen<'a> {
         let image = container.image();
         if log.is_assumed {
             // The first unknown program counts as the server, and the shell keeps SIGTERM from it.
-            let before_exec = script.before_exec();
-            return before_exec.is_some_and(|it| it.programs().any(|it| !image.has(it, false)));
+            return script.before_exec().any(|it| !image.has(it, false));
         }
         let is_unprobed = PROBES.iter().all(|it| container.spec.at(it).is_null());
         let needs_hosts = is_unprobed && script.has_loop() || !container.upstreams().is_empty();

@@ -50,9 +50,13 @@ impl Process {
     ) -> Result<Expansion, ExpandError> {
         let shell = &mut self.shell;
         let files = &*kernel.world;
-        let mut expander = Expander { shell, files, results, used: 0, bytes: 0 };
+        let mut expander =
+            Expander { shell, files, results, used: 0, bytes: 0, has_read_unset: false };
         let expansion = Self::expand_with(&mut expander, script);
         let bytes = expander.bytes;
+        if expander.has_read_unset {
+            kernel.world.on_unset_variable();
+        }
         kernel.bytes = kernel.bytes.saturating_add(bytes);
         // A recursive function keeps what each of its levels has expanded.
         let height = self.work.len();
@@ -182,6 +186,7 @@ impl Process {
             self.work.push(Work::Return(before, Vec::new()));
             return self.begin(&body, kernel);
         }
+        kernel.world.on_command(argv);
         if !self.run_builtin(name, args, kernel) {
             self.run_program(argv, kernel);
         }

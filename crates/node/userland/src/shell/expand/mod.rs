@@ -74,6 +74,8 @@ pub(super) struct Expander<'a> {
     pub used: usize,
     /// The bytes expanded so far.
     pub bytes: usize,
+    /// Whether a variable was not set.
+    pub has_read_unset: bool,
 }
 
 /// A field under construction, as text and as a glob pattern.

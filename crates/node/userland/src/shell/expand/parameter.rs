@@ -90,6 +90,7 @@ impl Expander<'_> {
     fn apply(&mut self, name: &str, value: Option<String>, op: &ParamOp) -> Result<String> {
         let is_set = value.is_some();
         let value = value.unwrap_or_default();
+        self.has_read_unset |= !is_set;
         if !is_set && self.shell.options.nounset && !matches!(op, ParamOp::Fallback(..)) {
             return Err(ExpandError::Fail(format!("{name}: unbound variable").into()));
         }
