@@ -37,8 +37,8 @@ crate::texts! {
     is_not_ready(node: &str) = "`{node}` is NotReady.", "`{node}`{이} NotReady 상태입니다.";
 
     REQUESTS_FAIL = "`Requests have just failed.`", "`방금 요청이 실패했습니다.`";
-    too_many(left: usize, wanted: usize) =
-        "`{left} pod{s}` left, with `{wanted}` wanted.", "파드가 `{left}개` 남아 있습니다. 목표는 `{wanted}개`입니다.";
+    too_many(present: usize, wanted: usize) =
+        "`{present} pod{s}` present, with `{wanted}` wanted.", "파드가 `{present}개` 있습니다. 목표는 `{wanted}개`입니다.";
     of_pod(pod: &str) = " (pod `{pod}`)", " (파드 `{pod}`)";
     rolling_out(workload: &str, new: u32, old: usize, wanted: u32) =
         "{workload} is changing its pods: `{new} new` and `{old} old` are ready, of {wanted} wanted.",

@@ -160,7 +160,11 @@ impl Situation<'_> {
         }
         Some(match self.app.filter(|app| app.failure.is_some()) {
             Some(app) => Fault { allows_count: false, ..Fault::of(of_texts(&app.caption)) },
-            None => Fault::of(texts::REQUESTS_FAIL.map(emphasized)),
+            // The App view's sentence would go on to say that requests are answered.
+            None => Fault {
+                allows_count: self.app.is_none(),
+                ..Fault::of(texts::REQUESTS_FAIL.map(emphasized))
+            },
         })
     }
 

@@ -246,6 +246,8 @@ fn note(scene: &Scene, is_replayed: bool, lang: Lang) -> String {
     // The note of a start names an image, which the other pods need not share.
     let in_all = match act.action {
         Action::Started(_) => texts::pods_in_all(scene.total),
+        // Each repetition has other numbers.
+        Action::Scaled { .. } | Action::Endpoints { .. } => texts::first_step_of(scene.total),
         _ => texts::in_all(scene.total),
     };
     match scene.total > 1 && !phrases::is_counted(&act.action) && act.failover().is_none() {

@@ -127,6 +127,10 @@ impl Panels {
         if let Some(cache) = self.cache.iter().find(|cache| cache.key == key) {
             return cache.panel.clone();
         }
+        // The caption must not name a problem that the new list no longer has.
+        if *topic == Topic::Application {
+            self.worst.take_if(|(known, ..)| *known != state);
+        }
         let panel = self.build(session, topic, lang);
         self.cache.truncate(CACHED_MAX);
         let frame = running.unwrap_or(0);
