@@ -85,7 +85,7 @@ impl From<Error> for Halt {
 /// Puts `prefix` before the message of a failure.
 fn context<T>(result: Result<T, impl Into<Halt>>, prefix: &str) -> Flow<T> {
     result.map_err(|halt| match halt.into() {
-        Halt::Failed(message) => Halt::Failed(wrap!(message, "{prefix}: {message}").into()),
+        Halt::Failed(message) => Halt::Failed(wrap!(message, "{prefix}: {message}")),
         Halt::Waiting => Halt::Waiting,
     })
 }

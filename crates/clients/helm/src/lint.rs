@@ -120,7 +120,7 @@ fn check_chart(
     match files.get(&format!("{dir}/values.yaml")).map(|text| values::parse_yaml(text)) {
         None => report.add("INFO", "values.yaml", "file does not exist"),
         Some(Err(error)) => {
-            report.add("ERROR", "values.yaml", &format!("unable to parse YAML: {error}"))
+            report.add("ERROR", "values.yaml", format!("unable to parse YAML: {error}"))
         }
         Some(Ok(_)) => {}
     }
@@ -165,7 +165,7 @@ fn check_chart(
         report.add(
             "WARNING",
             &files.path(dir),
-            &format!("chart directory is missing these dependencies: {missing}"),
+            format!("chart directory is missing these dependencies: {missing}"),
         );
     }
 }
@@ -195,7 +195,7 @@ fn check_template(report: &mut Report, path: &str, text: &str) {
             Ok(Value::Null) => continue,
             Ok(object) => object,
             Err(error) => {
-                return report.add("ERROR", path, &format!("unable to parse YAML: {error}"));
+                return report.add("ERROR", path, format!("unable to parse YAML: {error}"));
             }
         };
         let version = object.at("apiVersion").text();
@@ -224,7 +224,7 @@ fn check_template(report: &mut Report, path: &str, text: &str) {
             report.add(
                 "WARNING",
                 path,
-                &format!("{version} {kind} is unavailable; use {} {kind}", current.group_version()),
+                format!("{version} {kind} is unavailable; use {} {kind}", current.group_version()),
             );
         }
         let has_selector = text.contains("matchLabels") || text.contains("matchExpressions");
@@ -234,7 +234,7 @@ fn check_template(report: &mut Report, path: &str, text: &str) {
             report.add(
                 "ERROR",
                 path,
-                &format!(
+                format!(
                     "a {kind} must contain matchLabels or matchExpressions, and {name} does not"
                 ),
             );

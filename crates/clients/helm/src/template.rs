@@ -164,7 +164,7 @@ pub(crate) fn render(
     let mut is_waiting = false;
     let lookup: &mut engine::Lookup<'_> = &mut |key| match plan.server.lookup(ctx, key) {
         Ok(found) => Ok(found),
-        Err(Halt::Failed(error)) => Err(error.into()),
+        Err(Halt::Failed(error)) => Err(error),
         Err(Halt::Waiting) => {
             is_waiting = true;
             Err(String::new().into())

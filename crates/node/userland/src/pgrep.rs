@@ -8,7 +8,7 @@ use orrery_api::Str;
 use orrery_sim::{Printout, declined};
 
 fn done(code: i32, text: impl Into<Printout>) -> ProgramState {
-    ProgramState::Exited { output: vec![(Stream::Out, text.into().into())], code }
+    ProgramState::Exited { output: vec![(Stream::Out, text.into())], code }
 }
 
 fn failed(text: impl Into<Printout>) -> ProgramState {

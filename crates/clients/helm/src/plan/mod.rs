@@ -123,7 +123,7 @@ impl Guest for Plan {
         let Some(op) = self.ops.pop_front() else { return Ok(Next::Exit(self.exit_code)) };
         match self.run(ctx, &op) {
             Err(Halt::Waiting) => return Err(Stop::Waiting),
-            Err(Halt::Failed(error)) => self.fail(wrap!(error, "{}{error}", self.phase.0).into()),
+            Err(Halt::Failed(error)) => self.fail(wrap!(error, "{}{error}", self.phase.0)),
             // Ctrl+C is noticed after the last reply of a step, so that its reruns agree.
             Ok(()) if std::mem::take(&mut self.is_cancelled) && self.action != Action::None => {
                 ctx.println(format!("Release {} has been cancelled.", self.release.name()));
@@ -312,7 +312,7 @@ impl Plan {
             Action::Rollback => ops.push(failed("Rollback")),
             Action::RollbackWait => {
                 ops.push(failed("Release"));
-                error = wrap!(error, "release {name} failed: {error}").into();
+                error = wrap!(error, "release {name} failed: {error}");
             }
             Action::Test => ops.extend([Op::Save("", String::new()), Op::PrintStatus]),
         }
@@ -349,7 +349,7 @@ impl Plan {
             error = wrap!(
                 error,
                 "release {name} failed, and has been {undone} due to rollback-on-failure being set: {error}"
-            ).into();
+            );
         }
         ops.push(Op::Fail(Printout::from(headline) + error));
         (self.ops, self.errors, self.deadline) = (VecDeque::new(), Vec::new(), None);

@@ -120,7 +120,7 @@ fn data(args: &Value, loader: &Loader<'_>) -> Result<Fields, Printout> {
         let read = parse_file_source(file)
             .map_err(Printout::from)
             .and_then(|(key, path)| Ok((key.into(), loader.read(path)?)));
-        pairs.push(read.map_err(|error| wrap_error("file sources:", &files, error.into()))?);
+        pairs.push(read.map_err(|error| wrap_error("file sources:", &files, error))?);
     }
     let mut data = Fields::new();
     for (key, value) in pairs {

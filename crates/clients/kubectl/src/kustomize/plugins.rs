@@ -44,7 +44,7 @@ pub(super) fn generate(plugin: &Value, loader: &Loader<'_>) -> Result<Resource, 
     for name in ["name", "namespace"].into_iter().filter(|it| plugin.at(it).is_empty()) {
         *args.entry(name) = plugin.at("metadata").at(name).clone();
     }
-    Ok(generators::generate(kind, &args, &Value::Null, loader)?)
+    generators::generate(kind, &args, &Value::Null, loader)
 }
 
 pub(super) fn transform(

@@ -67,7 +67,7 @@ impl RolloutUndo {
             return Err(no_rollbacker_error(resource).into());
         }
         if object.meta().annotation(last_applied::LAST_APPLIED).is_some() {
-            ctx.warn(&format!(
+            ctx.warn(format!(
                 "resource {}/{} was previously managed with 'kubectl apply'. Rolling back will not \
                  update the {} annotation, which may cause unexpected behavior on future 'kubectl \
                  apply' operations. Consider using 'kubectl apply' with your previous configuration \

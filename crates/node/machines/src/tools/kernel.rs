@@ -136,7 +136,7 @@ impl Sysctl<'_, '_> {
     }
 
     fn warn(&mut self, text: impl Into<Printout>) {
-        self.result.output.push((Stream::Err, wrap!(text, "sysctl: {text}\n").into()));
+        self.result.output.push((Stream::Err, wrap!(text, "sysctl: {text}\n")));
     }
 
     fn fail(&mut self, text: impl Into<Printout>) {

@@ -49,7 +49,7 @@ pub(super) fn exportfs(args: &[&str], ctx: &MachineContext<'_>) -> Result<ToolRe
         exports.push(export);
     }
     Ok(ToolResult {
-        output: vec![(Stream::Err, named.messages.into()), (Stream::Out, out.into())],
+        output: vec![(Stream::Err, named.messages), (Stream::Out, out.into())],
         code: i32::from(named.has_errors),
         ..ToolResult::with_effect(nfs::enforce(&exports))
     })

@@ -409,7 +409,7 @@ impl Fetch {
                 _ if !goes_on => {}
                 Ok(fetch) => next = Next::Request(NetRequest::Http(fetch.into())),
                 Err((text, code)) => {
-                    output.push((Stream::Err, text.into()));
+                    output.push((Stream::Err, text));
                     next = Next::Exit(code);
                 }
             }

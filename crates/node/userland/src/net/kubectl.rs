@@ -135,7 +135,7 @@ impl KubectlOutput {
             _ = files.create_dir(parent_dir(path));
             if let Err(error) = files.write(path, FileKind::Text(text.clone())) {
                 let text = wrap!(error, "error: open {path}: {}\n", error.to_lowercase());
-                return (vec![(Stream::Err, text.into())], Next::Exit(1));
+                return (vec![(Stream::Err, text)], Next::Exit(1));
             }
         }
         let next = self.exit.map_or(Next::Request(NetRequest::Kubectl(None)), Next::Exit);

@@ -91,7 +91,7 @@ pub(super) fn report(
     match fetch.command.client {
         Client::GnuWget => report.gnu(result, files),
         _ => report.busybox(result, files).unwrap_or_else(|message| {
-            report.output.push((Stream::Err, wrap!(message, "wget: {message}\n").into()));
+            report.output.push((Stream::Err, wrap!(message, "wget: {message}\n")));
             Next::Exit(1)
         }),
     }

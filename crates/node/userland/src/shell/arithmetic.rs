@@ -62,7 +62,7 @@ impl ArithmeticEvaluator<'_> {
     }
 
     fn enter(&mut self) -> Result<(), Printout> {
-        self.budget.enter().map_err(|limit| limit.printout().into())
+        self.budget.enter().map_err(|limit| limit.printout())
     }
 
     fn assignment(&mut self) -> Result<i64, Printout> {

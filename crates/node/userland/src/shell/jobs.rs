@@ -133,7 +133,7 @@ impl Process {
             Some(text) => self.print(kernel, Stream::Out, &format!("{text}\n")),
             None => {
                 let name = if name == "%+" { "current" } else { name };
-                self.print_error(kernel, &format!("fg: {name}: no such job"));
+                self.print_error(kernel, format!("fg: {name}: no such job"));
                 self.shell.code = 1;
             }
         }
@@ -172,7 +172,7 @@ impl Process {
             _ => ("TERM", args),
         };
         let Some(signal) = signal_name(given) else {
-            self.print_error(kernel, &format!("kill: {given}: invalid signal specification"));
+            self.print_error(kernel, format!("kill: {given}: invalid signal specification"));
             self.shell.code = 1;
             return;
         };

@@ -172,7 +172,7 @@ impl Shell {
         let bytes = size(&name, &var);
         if before.is_none() && self.vars.len() >= VARIABLES_MAX {
             let limit = declined!("simulation limit exceeded: more than {VARIABLES_MAX} variables");
-            self.exceeded = Some(limit.into());
+            self.exceeded = Some(limit);
             return;
         }
         let is_exported = var.is_exported
@@ -192,7 +192,7 @@ impl Shell {
     /// Returns whether a part of the state may take this many bytes, and records the limit if not.
     fn fits(&mut self, bytes: usize) -> bool {
         if bytes > BYTES_MAX {
-            self.exceeded = Some(Exceeded::Bytes.printout().into());
+            self.exceeded = Some(Exceeded::Bytes.printout());
         }
         bytes <= BYTES_MAX
     }

@@ -20,7 +20,7 @@ pub(super) fn base64(call: &mut Call<'_>) -> ToolResult {
     let args = call.options;
     let given = args.value('w').unwrap_or("76");
     let Ok(width) = given.parse::<usize>() else {
-        return call.fail(1, &format!("invalid wrap size: '{given}'"));
+        return call.fail(1, format!("invalid wrap size: '{given}'"));
     };
     let (texts, all_read) = call.file_contents(&args.operands, !args.has('d'))?;
     let mut text: String = texts.iter().map(|(_, text)| text.as_str()).collect();
@@ -100,7 +100,7 @@ pub(super) fn checksum(call: &mut Call<'_>) -> ToolResult {
     }
     if failures > 0 && !args.has("status") {
         let plural = if failures > 1 { "s" } else { "" };
-        call.print_error(&format!("WARNING: {failures} computed checksum{plural} did NOT match"));
+        call.print_error(format!("WARNING: {failures} computed checksum{plural} did NOT match"));
     }
     Ok(i32::from(!all_read || failures > 0))
 }
@@ -187,7 +187,7 @@ pub(super) fn gzip(call: &mut Call<'_>) -> ToolResult {
             Ok(out) => to_text(&out),
             Err(reason) => {
                 let name = if name.is_empty() { "stdin" } else { name };
-                call.output.push((Stream::Err, wrap!(reason, "\ngzip: {name}: {reason}\n").into()));
+                call.output.push((Stream::Err, wrap!(reason, "\ngzip: {name}: {reason}\n")));
                 return Ok(1);
             }
         };
@@ -199,12 +199,12 @@ pub(super) fn gzip(call: &mut Call<'_>) -> ToolResult {
             _ if !decompresses => format!("{name}.gz"),
             (Some(stem), _) => stem.to_owned(),
             (_, Some(stem)) => format!("{stem}.tar"),
-            _ => return call.fail(2, &format!("{name}: unknown suffix -- ignored")),
+            _ => return call.fail(2, format!("{name}: unknown suffix -- ignored")),
         };
         let source = call.path(name);
         let path = call.path(&target);
         if !args.has('f') && call.world.entry(&path).is_ok() {
-            return call.fail(2, &format!("{target} already exists;\tnot overwritten"));
+            return call.fail(2, format!("{target} already exists;\tnot overwritten"));
         }
         let written = call.world.write(&path, FileKind::Text(out.into()));
         let done =

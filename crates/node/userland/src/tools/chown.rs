@@ -20,8 +20,8 @@ pub(super) fn chown(call: &mut Call<'_>) -> ToolResult {
         ids[at] = lookup_id(&call.read(file).unwrap_or_default(), name);
         if ids[at].is_none() && !name.is_empty() {
             return match call.is_busybox() {
-                true => call.fail(1, &format!("unknown {kind} {name}")),
-                false => call.fail(1, &format!("invalid {kind}: '{spec}'")),
+                true => call.fail(1, format!("unknown {kind} {name}")),
+                false => call.fail(1, format!("invalid {kind}: '{spec}'")),
             };
         }
     }

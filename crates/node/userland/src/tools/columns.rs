@@ -107,7 +107,7 @@ pub(super) fn column(call: &mut Call<'_>) -> ToolResult {
     let gap = args.value('o').unwrap_or("  ");
     let line_bytes: usize = widths.iter().map(|width| width + gap.len() + 1).sum();
     if let Err(limit) = check_size(line_bytes.saturating_mul(rows.len())) {
-        return call.fail(1, &limit.printout());
+        return call.fail(1, limit.printout());
     }
     for cells in rows {
         let mut line = String::new();
@@ -127,7 +127,7 @@ pub(super) fn column(call: &mut Call<'_>) -> ToolResult {
 pub(super) fn fold(call: &mut Call<'_>) -> ToolResult {
     let given = call.options.value('w').unwrap_or("80");
     let Ok(width @ 1..) = given.parse::<usize>() else {
-        return call.fail(1, &format!("invalid number of columns: '{given}'"));
+        return call.fail(1, format!("invalid number of columns: '{given}'"));
     };
     let (texts, all_read) = call.file_contents(&call.options.operands, true)?;
     let mut out = String::new();

@@ -282,7 +282,7 @@ pub(crate) fn mktemp(call: &mut Call<'_>) -> ToolResult {
     let args = call.options;
     let template = args.operands.first().copied().unwrap_or("tmp.XXXXXX");
     let Some(end) = template.rfind(&"X".repeat(3)).map(|at| at + 3) else {
-        return call.fail(1, &format!("too few X's in template '{template}'"));
+        return call.fail(1, format!("too few X's in template '{template}'"));
     };
     let stem = template[..end].trim_end_matches('X');
     let tail = &template[end..];

@@ -71,7 +71,7 @@ pub(crate) fn head_or_tail(call: &mut Call<'_>) -> ToolResult {
     let amount = args.value(if by_bytes { 'c' } else { 'n' }).unwrap_or("10");
     let Some(count) = parse_count(amount) else {
         let unit = if by_bytes { "bytes" } else { "lines" };
-        return call.fail(1, &format!("invalid number of {unit}: '{amount}'"));
+        return call.fail(1, format!("invalid number of {unit}: '{amount}'"));
     };
     let is_prefix = is_head && !amount.starts_with('-');
     let streaming = is_prefix || !is_head && amount.starts_with('+');
@@ -129,7 +129,7 @@ pub(crate) fn tr(call: &mut Call<'_>) -> ToolResult {
     // A step searches 256 characters of a set.
     let steps = (from.len().max(to.len()) / 256) as u64 * text.len() as u64;
     if let Err(limit) = Budget::default().step(steps) {
-        return call.fail(1, &limit.printout());
+        return call.fail(1, limit.printout());
     }
     let position = |c: char| {
         let found = from.iter().rposition(|known| *known == c);

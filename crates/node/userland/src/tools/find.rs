@@ -48,7 +48,7 @@ pub(super) fn find(call: &mut Call<'_>) -> ToolResult {
         }
         for (path, entry, _) in all {
             if let Err(limit) = search.evaluate(&expression, &path, &entry, call) {
-                return call.fail(1, &limit.printout());
+                return call.fail(1, limit.printout());
             }
         }
     }

@@ -25,7 +25,7 @@ pub(super) fn grep(call: &mut Call<'_>) -> ToolResult {
         let Some(text) = args.value(letter) else { continue };
         *count = text.parse::<usize>().ok();
         if count.is_none() {
-            return call.fail(2, &format!("{text}: invalid context length argument"));
+            return call.fail(2, format!("{text}: invalid context length argument"));
         }
     }
     let context = [counts[1], counts[2]].map(|count| count.or(counts[0]).unwrap_or(0));

@@ -237,7 +237,7 @@ impl<'a> Call<'a> {
 
     /// Prints an error in the arguments, with a pointer to `--help`.
     pub(crate) fn fail_usage(&mut self, text: &str) -> ToolResult {
-        self.fail(1, &format!("{text}\nTry '{} --help' for more information.", self.name))
+        self.fail(1, format!("{text}\nTry '{} --help' for more information.", self.name))
     }
 
     pub(crate) fn fail_missing(&mut self, what: &str) -> ToolResult {

@@ -51,7 +51,7 @@ pub(super) fn ps(call: &mut Call<'_>) -> ToolResult {
                 let known = "user,group,comm,args,pid,ppid,pgid,etime,nice,rgroup,ruser,time,tty,\
                              vsz,sid,stat,rss";
                 return call
-                    .fail(1, &format!("bad -o argument '{name}', supported arguments: {known}"));
+                    .fail(1, format!("bad -o argument '{name}', supported arguments: {known}"));
             }
             Some(it) => {
                 columns.push((name, header.unwrap_or(it.1), if is_busybox { it.3 } else { it.2 }))

@@ -20,12 +20,12 @@ pub(super) fn sort(call: &mut Call<'_>) -> ToolResult {
     for text in if args.has('k') { args.values('k') } else { vec!["1"] } {
         match Key::parse(text, &global) {
             Some(key) => keys.push(key),
-            None => return call.fail(2, &format!("invalid field specification '{text}'")),
+            None => return call.fail(2, format!("invalid field specification '{text}'")),
         }
     }
     let separator = args.value('t').filter(|separator| !separator.is_empty());
     if let Some(text) = separator.filter(|it| it.chars().count() > 1) {
-        return call.fail(2, &format!("multi-character tab '{}'", text.replace('\\', r"\\")));
+        return call.fail(2, format!("multi-character tab '{}'", text.replace('\\', r"\\")));
     }
     let (texts, all_read) = call.file_contents(&args.operands, false)?;
     let mut lines: Vec<&str> = texts.iter().flat_map(|(_, text)| lines(text)).collect();

@@ -57,8 +57,8 @@ pub(super) fn whoami(call: &mut Call<'_>) -> ToolResult {
             call.print(format!("{name}\n"));
             Ok(0)
         }
-        None if call.is_busybox() => call.fail(1, &format!("unknown uid {number}")),
-        None => call.fail(1, &format!("cannot find name for user ID {number}")),
+        None if call.is_busybox() => call.fail(1, format!("unknown uid {number}")),
+        None => call.fail(1, format!("cannot find name for user ID {number}")),
     }
 }
 

@@ -19,7 +19,7 @@ pub(super) fn test(call: &mut Call<'_>) -> ToolResult {
     let args = match (closing, args.split_last()) {
         (None, _) => &args[..],
         (Some(mark), Some((last, rest))) if *last == mark => rest,
-        (Some(mark), _) => return call.fail(2, &format!("missing `{mark}'")),
+        (Some(mark), _) => return call.fail(2, format!("missing `{mark}'")),
     };
     // The shell has already split `[[` into single tests.
     let is_double = call.name == "[[";

@@ -21,7 +21,7 @@ pub(super) fn date(call: &mut Call<'_>) -> ToolResult {
             None if ["month", "year", "next", "last"].iter().any(|it| text.contains(it)) => {
                 return call.fail(2, declined!("the date '{text}' is not simulated"));
             }
-            None => return call.fail(1, &format!("invalid date '{text}'")),
+            None => return call.fail(1, format!("invalid date '{text}'")),
         },
     };
     let format = args.operands.iter().find_map(|operand| operand.strip_prefix('+'));

@@ -104,7 +104,6 @@ impl JsonPathTemplate {
              given to jsonpath engine was:\n\t\t{object}\n\n",
             quote(template),
         )
-        .into()
     }
 }
 

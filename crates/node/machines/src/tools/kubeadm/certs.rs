@@ -95,7 +95,7 @@ pub(super) fn run(
                 .ok_or_else(|| unknown_command(Some(name), "kubeadm certs renew").into())
         }
         ["certificate-key", ..] => Ok(ToolResult::stdout(random_key(ctx).0 + "\n")),
-        ["generate-csr", ..] => Err(not_simulated(parsed).into()),
+        ["generate-csr", ..] => Err(not_simulated(parsed)),
         other => Err(unknown_command(other.first(), "kubeadm certs").into()),
     }
 }

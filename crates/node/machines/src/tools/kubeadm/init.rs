@@ -126,7 +126,7 @@ fn run_all_phases(
     parsed.check_skipped(SKIPPABLE, OTHER_PHASES)?;
     let info = &master(parsed, ctx)?;
     let script = Script::default()
-        .eprint(&overlap_notice(info))
+        .eprint(overlap_notice(info))
         .print(&format!("[init] Using Kubernetes version: v{}\n", info.version));
     let script = match run_preflight(script, parsed, ctx) {
         Ok(script) => script,
@@ -142,7 +142,7 @@ fn run_all_phases(
         ));
     }
     let checking = CHECKING_OUTPUT.replace("$IP", &info.ip);
-    let crashed = Script::default().print(CRASHED_OUTPUT).fail(&format!(
+    let crashed = Script::default().print(CRASHED_OUTPUT).fail(format!(
         "error execution phase wait-control-plane: failed while waiting for the control plane to \
          start: kube-apiserver check failed at https://{}:6443/livez: context deadline exceeded",
         info.ip

@@ -64,7 +64,7 @@ pub(super) fn run(
         return Ok(wait_for_kubelet(ctx));
     }
     if phase.is_some() && operands.iter().any(|it| PARTS.split(' ').any(|part| part == *it)) {
-        return Err(not_simulated(parsed).into());
+        return Err(not_simulated(parsed));
     }
     parsed.check_skipped("preflight", PHASES)?;
     let discovery = discovery(operands, parsed)?;
@@ -95,11 +95,11 @@ pub(super) fn run(
         Some("preflight") => Ok(run_preflight(&discovery, parsed, ctx)),
         Some("control-plane-check") => master::check(parsed, ctx),
         Some("discovery") => Ok(discover(&discovery, ctx)),
-        Some(_) if parsed.has("dry-run") => Err((not_simulated(parsed) + " with --dry-run").into()),
+        Some(_) if parsed.has("dry-run") => Err((not_simulated(parsed) + " with --dry-run")),
         Some("control-plane-prepare") => Ok(master::prepare(parsed, ctx)),
         Some("control-plane-join") => Ok(master::start(parsed, ctx)),
         Some("kubelet-start") => start_kubelet(&discovery, parsed, ctx),
-        Some("etcd-join" | "wait-control-plane") => Err(not_simulated(parsed).into()),
+        Some("etcd-join" | "wait-control-plane") => Err(not_simulated(parsed)),
         Some(other) => Err(unknown_command(Some(&other), "kubeadm join phase").into()),
     }
 }
@@ -329,7 +329,7 @@ pub(super) fn wait_until_healthy(script: Script, phase: &str, ctx: &MachineConte
         .print(UNHEALTHY)
         // Without its token, a kubelet that starts later cannot complete a failed join.
         .run(&format!("rm -f {BOOTSTRAP}"))
-        .fail(&format!(
+        .fail(format!(
             "error execution phase {phase}: failed while waiting for the kubelet to start: The HTTP \
              call equal to 'curl -sSL http://127.0.0.1:10248/healthz' returned error: Get \
              \"http://127.0.0.1:10248/healthz\": dial tcp 127.0.0.1:10248: connect: connection refused"

@@ -88,7 +88,7 @@ fn run(parsed: &KubeadmArgs<'_>, ctx: &MachineContext<'_>) -> Result<ToolResult,
         ["kubeconfig", words @ ..] => {
             Err(unknown_command(words.first(), "kubeadm kubeconfig").into())
         }
-        ["completion" | "alpha", ..] => Err(not_simulated(parsed).into()),
+        ["completion" | "alpha", ..] => Err(not_simulated(parsed)),
         [other, ..] => Err(unknown_command(Some(other), "kubeadm").into()),
     }
 }

@@ -93,7 +93,7 @@ pub(super) fn run(
             "kubelet-finalize" | "mark-control-plane" | "show-join-command" | "wait-control-plane",
             ..,
         ] => {
-            return Err(not_simulated(parsed).into());
+            return Err(not_simulated(parsed));
         }
         ref other => return Err(unknown_command(other.first(), "kubeadm init phase").into()),
     }
@@ -102,7 +102,7 @@ pub(super) fn run(
         // Without `--kubernetes-version`, kubeadm first tries to look up the latest version online.
         None => Script::default()
             .sleep(Duration::from_secs(5))
-            .eprint(&offline_warnings("stable-1", ctx)),
+            .eprint(offline_warnings("stable-1", ctx)),
     }))
 }
 

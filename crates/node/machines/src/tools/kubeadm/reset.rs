@@ -91,12 +91,12 @@ fn confirm(script: Script, parsed: &KubeadmArgs<'_>, ctx: &MachineContext<'_>) -
              map: {}",
             connection_refused(path, ctx)
         );
-        script = script.eprint(&warning("reset.go:141", &reason, ctx));
+        script = script.eprint(warning("reset.go:141", &reason, ctx));
     }
     if !parsed.has("force") && !parsed.has("dry-run") {
         let text = "[reset] WARNING: Changes made to this host by 'kubeadm init' or 'kubeadm join' will \
                     be reverted.";
-        script = prompt(script.eprint(&warning("preflight.go:55", text, ctx)), "reset");
+        script = prompt(script.eprint(warning("preflight.go:55", text, ctx)), "reset");
     }
     script.print("[preflight] Running pre-flight checks\n")
 }
@@ -113,7 +113,7 @@ fn remove_etcd_member(ctx: &MachineContext<'_>) -> ToolResult {
     let mut script = Script::default();
     if !has_config {
         let text = "[reset] No kubeadm config, using etcd pod spec to get data directory";
-        script = script.eprint(&warning("removeetcdmember.go:105", text, ctx));
+        script = script.eprint(warning("removeetcdmember.go:105", text, ctx));
     } else if ctx.info.masters.len() > 1 && ctx.info.master_index.is_some() {
         let flags = format!(
             "--cacert={PKI}/etcd/ca.crt --cert={PKI}/etcd/server.crt --key={PKI}/etcd/server.key"
@@ -151,7 +151,7 @@ fn cleanup_node(parsed: &KubeadmArgs<'_>, ctx: &MachineContext<'_>) -> ToolResul
         None => effects.push(Effect::ResetNode),
         Some(reason) => {
             let text = format!("[reset] Failed to remove containers: {reason}");
-            script = script.eprint(&warning("cleanupnode.go:105", &text, ctx));
+            script = script.eprint(warning("cleanupnode.go:105", &text, ctx));
         }
     }
     effects.extend(dirs.iter().flat_map(|dir| remove_contents(dir, ctx)));

@@ -244,7 +244,7 @@ fn delete(
         };
         let name = bootstrap::name_of(&id);
         if get_object(Resource::SECRETS, "kube-system", &name, ctx).is_none() {
-            script = script.fail(&format!(
+            script = script.fail(format!(
                 "failed to delete bootstrap token {}: secrets {} not found",
                 quote(&id),
                 quote(&name)

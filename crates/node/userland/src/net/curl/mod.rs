@@ -253,7 +253,7 @@ pub(super) fn report(
         Ok(None) => (0, Printout::default()),
         Err((code, message)) => {
             report.trace(&format!("* {}\n* Closing connection 0\n", message.as_str()));
-            report.error(error_text(command, &(code, message.clone())).into());
+            report.error(error_text(command, &(code, message.clone())));
             (code, message)
         }
     };
@@ -271,7 +271,7 @@ pub(super) fn report(
 
 impl Report<'_> {
     fn error(&mut self, text: Printout) {
-        self.output.push((Stream::Err, text.into()));
+        self.output.push((Stream::Err, text));
     }
 
     /// Prints `text` with `--verbose`.

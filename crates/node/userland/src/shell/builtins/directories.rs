@@ -54,7 +54,7 @@ impl Process {
         let mut stack: Vec<Str> = self.shell.list(STACK).iter().skip(1).cloned().collect();
         let Some(to) = to.map(Str::from).or_else(|| (!stack.is_empty()).then(|| stack.remove(0)))
         else {
-            self.print_error(kernel, &format!("{name}: directory stack empty"));
+            self.print_error(kernel, format!("{name}: directory stack empty"));
             return 1;
         };
         let left = (name == "pushd").then(|| self.shell.cwd.clone());

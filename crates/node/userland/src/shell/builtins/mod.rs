@@ -264,7 +264,7 @@ impl Process {
                 None => {
                     self.shell.code = if self.shell.dialect.is_bash() { 1 } else { 127 };
                     if is_verbose {
-                        self.print_error(kernel, &format!("type: {name}: not found"));
+                        self.print_error(kernel, format!("type: {name}: not found"));
                     }
                     continue;
                 }
@@ -305,7 +305,7 @@ impl Process {
                 None => match self.shell.aliases.get(*arg) {
                     Some(value) => text += &format!("alias {arg}='{value}'\n"),
                     None => {
-                        self.print_error(kernel, &format!("alias: {arg}: not found"));
+                        self.print_error(kernel, format!("alias: {arg}: not found"));
                         code = 1;
                     }
                 },
@@ -340,7 +340,7 @@ impl Process {
                 None => {
                     self.print_error(
                         kernel,
-                        &format!("trap: {signal}: invalid signal specification"),
+                        format!("trap: {signal}: invalid signal specification"),
                     );
                     return 1;
                 }

@@ -28,10 +28,7 @@ impl Process {
             let (name, value) =
                 split_assignment(operand).map_or((*operand, None), |(name, it)| (name, Some(it)));
             if !is_name(name) {
-                self.print_error(
-                    kernel,
-                    &format!("{keyword}: `{operand}': not a valid identifier"),
-                );
+                self.print_error(kernel, format!("{keyword}: `{operand}': not a valid identifier"));
                 code = 1;
                 continue;
             }

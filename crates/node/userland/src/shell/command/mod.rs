@@ -340,12 +340,12 @@ impl Process {
         let path = absolute_path(&self.shell.cwd, &argv[0]);
         let Ok(entry) = kernel.world.entry(&path) else { return false };
         let FileKind::Text(text) = &entry.kind else {
-            self.print_error(kernel, &format!("{}: Permission denied", argv[0]));
+            self.print_error(kernel, format!("{}: Permission denied", argv[0]));
             self.shell.code = 126;
             return true;
         };
         if entry.mode & 0o111 == 0 {
-            self.print_error(kernel, &format!("{}: Permission denied", argv[0]));
+            self.print_error(kernel, format!("{}: Permission denied", argv[0]));
             self.shell.code = 126;
             return true;
         }

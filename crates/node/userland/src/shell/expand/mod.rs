@@ -360,7 +360,7 @@ impl Expander<'_> {
         let mut names = text.split(|c: char| !c.is_alphanumeric() && c != '_');
         names.try_for_each(|name| self.check_variable(name))?;
         arithmetic::evaluate(&text, self.shell)
-            .map_err(|reason| ExpandError::Fail(wrap!(reason, "{}: {reason}", text.trim()).into()))
+            .map_err(|reason| ExpandError::Fail(wrap!(reason, "{}: {reason}", text.trim())))
     }
 
     /// Fails for the variables that bash maintains and this shell does not.

@@ -460,7 +460,7 @@ impl Process {
             // The next step aborts.
             _ if self.shell.exceeded.is_some() => {}
             Err(super::expand::ExpandError::Exceeded(limit)) => {
-                self.abort(&limit.printout(), kernel)
+                self.abort(limit.printout(), kernel)
             }
             Ok(expansion) => {
                 self.execute(script, expansion, (&before, !results.is_empty()), kernel)

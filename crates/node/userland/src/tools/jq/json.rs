@@ -187,14 +187,14 @@ impl<'a> Reader<'a> {
         let mut items = Vec::new();
         while !self.eat(close) {
             if !items.is_empty() && !self.eat(',') {
-                return Err(self.unexpected("Expected separator between values").into());
+                return Err(self.unexpected("Expected separator between values"));
             }
             if close == '}' {
                 let Json::Text(key) = self.value(depth + 1)? else {
-                    return Err(self.unexpected("Object keys must be strings").into());
+                    return Err(self.unexpected("Object keys must be strings"));
                 };
                 if !self.eat(':') {
-                    return Err(self.unexpected("Objects must consist of key:value pairs").into());
+                    return Err(self.unexpected("Objects must consist of key:value pairs"));
                 }
                 keys.push(key);
             }
@@ -213,9 +213,9 @@ impl<'a> Reader<'a> {
         match word {
             "null" => Ok(Json::Null),
             "true" | "false" => Ok((word == "true").into()),
-            "" => Err(self.unexpected("Expected another element").into()),
+            "" => Err(self.unexpected("Expected another element")),
             _ if word.starts_with(['t', 'f']) || word.starts_with("nu") => {
-                Err(self.error("Invalid literal").into())
+                Err(self.error("Invalid literal"))
             }
             _ => word.parse().map(Json::Number).map_err(|_| self.error("Invalid numeric literal")),
         }
@@ -225,7 +225,7 @@ impl<'a> Reader<'a> {
         let mut text = String::new();
         loop {
             match self.next() {
-                None => return Err(self.error("Unfinished string").into()),
+                None => return Err(self.error("Unfinished string")),
                 Some('"') => return Ok(text.into()),
                 Some('\\') => {
                     let (c, rest) =

@@ -50,7 +50,7 @@ pub(super) fn sed(call: &mut Call<'_>) -> ToolResult {
         let inputs: Vec<&str> = files.iter().map(|(_, text)| text.as_str()).collect();
         let out = match editor.edit(&inputs) {
             Ok(out) => out,
-            Err(limit) => return call.fail(4, &limit.printout()),
+            Err(limit) => return call.fail(4, limit.printout()),
         };
         let (name, old) = &files[0];
         match suffix {

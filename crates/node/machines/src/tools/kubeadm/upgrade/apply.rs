@@ -36,7 +36,7 @@ pub(super) fn run_phase(
 ) -> Result<ToolResult, Printout> {
     match *words {
         ["preflight", version] => preflight(version, parsed, ctx),
-        _ if parsed.has("dry-run") => Err((not_simulated(parsed) + " with --dry-run").into()),
+        _ if parsed.has("dry-run") => Err((not_simulated(parsed) + " with --dry-run")),
         ["is-ready", name, version] => {
             let is_ready = component::is_ready(name, version.trim_start_matches('v'), ctx);
             Ok(ToolResult { code: i32::from(!is_ready), ..ToolResult::default() })
@@ -60,7 +60,7 @@ pub(super) fn run_phase(
         }
         ["addon", part] => Ok(addons(part, parsed, ctx)),
         [name, ..] if name == "preflight" || super::SKIPPABLE.split(' ').any(|it| it == name) => {
-            Err(not_simulated(parsed).into())
+            Err(not_simulated(parsed))
         }
         _ => Err(unknown_command(
             words.first(),

@@ -85,7 +85,7 @@ fn upgrade_kubelet_config(
     let config = kubelet_config_of(&settings::of_cluster(parsed, ctx));
     effects.push(Effect::Put(KUBELET_CONFIG.into(), Entry::text(config)));
     let script = script
-        .eprint(&warning("postupgrade.go:105", &text, ctx))
+        .eprint(warning("postupgrade.go:105", &text, ctx))
         .print(&format!("[upgrade] Backing up kubelet config file to {dir}/config.yaml\n"))
         .print(
             "[patches] Applied patch of type \"application/strategic-merge-patch+json\" to target \

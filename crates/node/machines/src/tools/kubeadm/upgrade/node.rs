@@ -29,7 +29,7 @@ pub(super) fn run(
                   provided value is: 0.0.0.0";
     let script = Script::default()
         .print(&reading_config_notice("upgrade"))
-        .eprint(&warning("utils.go:69", advice, ctx))
+        .eprint(warning("utils.go:69", advice, ctx))
         .print("[upgrade/preflight] Running pre-flight checks\n");
     let skipped =
         |phase: &str| format!("[upgrade/{phase}] Skipping phase. Not a control plane node.\n");

@@ -51,7 +51,7 @@ pub(super) fn run(
     // Without a version argument, kubeadm tries to look one up online and times out.
     let lookup = |script: Script, label: &str| match &requested {
         Some(_) => script,
-        None => script.sleep(Duration::from_secs(3)).eprint(&offline_warnings(label, ctx)),
+        None => script.sleep(Duration::from_secs(3)).eprint(offline_warnings(label, ctx)),
     };
     let servers = state::components("kube-apiserver", ctx);
     let current = servers.iter().map(|(_, version)| version.trim_start_matches('v'));
