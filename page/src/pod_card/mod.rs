@@ -166,7 +166,11 @@ impl Card {
                 true => format!("{} {}", lang.pick(&texts::LAST_REPORTED), pod.status),
                 false => pod.status.to_string(),
             };
-            cluster::pod_name(&pod.name, &status, &pod.owner.id.slash()).plain(lang)
+            let name = match pod.owner.id.kind.as_str() {
+                "Pod" => cluster::bare_pod_name(&pod.name, &status),
+                _ => cluster::pod_name(&pod.name, &status, &pod.owner.id.slash()),
+            };
+            name.plain(lang)
         });
         match self.revision.get() {
             Some(Revision { number, is_old: true, .. }) => {

@@ -13,8 +13,8 @@ use orrery_sim::SharedSort;
 use super::applied::{self, Manifests, Refusal};
 use super::lacks::Lacks;
 use super::{
-    Context, Diagnosis, ObjectRef, Remedy, State, callees, is_drill_unsolved, node, unsimulated,
-    workload,
+    Context, Diagnosis, ObjectRef, Remedy, State, Topic, callees, is_drill_unsolved, node,
+    unsimulated, workload,
 };
 
 /// Maximum number of objects of one kind that are searched for the user's own.
@@ -32,6 +32,8 @@ pub struct Problem {
     pub diagnosis: Diagnosis,
     /// The first object that was found to suffer from it.
     pub subject: Option<ObjectRef>,
+    /// Whether it is that a file could not be applied.
+    pub is_refusal: bool,
     /// The workload, node, claim or other object that has the cause.
     root: Option<ObjectRef>,
 }
@@ -92,14 +94,13 @@ pub fn survey(
         let is_entry = matches!(object.resource(), Resource::SERVICES | Resource::INGRESSES);
         let is_new = ctx.seconds_since(object.meta().creation_timestamp) <= 1;
         let is_early = is_creating && (is_new || is_entry);
+        if let Some(found) = found.as_ref().filter(|it| it.topic == Topic::Retry) {
+            survey.note(format!("{}. {}", found.cause, found.fix).trim_end().to_owned());
+        }
         if let Some(found) = found.filter(|it| is_own(it) && !is_early) {
             survey.add(ctx, object, found);
         }
-        for note in unsimulated::notes(ctx, object) {
-            if !survey.notes.contains(&note) {
-                survey.notes.push(note);
-            }
-        }
+        unsimulated::notes(ctx, object).into_iter().for_each(|it| survey.note(it));
     }
     survey.problems.extend(list.map(Problem::general));
     survey.problems.shared_sort_by_key(|it| it.diagnosis.state == State::NotReady);
@@ -154,11 +155,17 @@ fn assumed_probe(ctx: Context<'_>, workload: &Object) -> Option<String> {
 
 impl Problem {
     const fn general(diagnosis: Diagnosis) -> Self {
-        Self { diagnosis, subject: None, root: None }
+        Self { diagnosis, subject: None, is_refusal: false, root: None }
     }
 }
 
 impl Survey {
+    fn note(&mut self, note: String) {
+        if !self.notes.contains(&note) {
+            self.notes.push(note);
+        }
+    }
+
     /// Counts the workloads, and returns the objects to diagnose, each before those that use it.
     fn find_objects<'a>(
         &mut self,
@@ -245,7 +252,8 @@ impl Survey {
         let fix = texts::APPLY_AGAIN.into();
         let found = ctx.diagnosis(Fault { state: State::Failed, cause, fix });
         let edit = ctx.offer(texts::EDIT_FILE, Remedy::EditFile(file));
-        self.problems.push(Problem::general(found.evidence(refusal.evidence()).remedy(edit)));
+        let found = found.evidence(refusal.evidence()).remedy(edit);
+        self.problems.push(Problem { is_refusal: true, ..Problem::general(found) });
     }
 
     fn add_nodes(&mut self, ctx: Context<'_>) {
@@ -285,7 +293,11 @@ impl Survey {
         };
         if !self.problems.iter().any(is_same) {
             let subject = Some(ObjectRef::of(object));
-            self.problems.push(Problem { diagnosis, subject, root: Some(root) });
+            self.problems.push(Problem {
+                subject,
+                root: Some(root),
+                ..Problem::general(diagnosis)
+            });
         }
     }
 }

@@ -158,6 +158,11 @@ impl<'a> Context<'a> {
         all.filter_map(|it| it.work()).find_map(|work| work.unfit(&pod.key()))
     }
 
+    /// Returns the state of a pod whose cause is gone.
+    pub(super) fn retrying(self) -> Diagnosis {
+        self.diagnosis(super::texts::retrying()).about(super::Topic::Retry)
+    }
+
     /// Returns the scheduling decision that a pod's status reports, unless it is long past.
     pub(super) fn decision(self, pod: &Object) -> Option<&'a Decision> {
         let records = self.session?.timeline();

@@ -127,6 +127,8 @@ pub enum Topic {
     Security,
     /// Another node has its volume attached.
     AttachedElsewhere,
+    /// What it lacked is there, and the kubelet has yet to try again.
+    Retry,
 }
 
 /// An object's present fault, in the language of its [`Context`].

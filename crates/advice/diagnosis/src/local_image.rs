@@ -32,7 +32,7 @@ pub(crate) fn offer(ctx: Context<'_>, it: PodContainer<'_>, fault: texts::Fault)
 pub(crate) fn diagnose(ctx: Context<'_>, it: PodContainer<'_>) -> Diagnosis {
     let image = it.spec.image.to_string();
     if it.spec.image_pull_policy != "Always" {
-        return ctx.diagnosis(texts::image_loaded(&image));
+        return ctx.diagnosis(texts::image_loaded(&image)).about(super::Topic::Retry);
     }
     let found = ctx.diagnosis(texts::image_always(&image));
     let Some(line) = change_command(ctx, it, "imagePullPolicy", POLICY.into()) else {

@@ -171,22 +171,28 @@ fn ingress(ctx: Context<'_>, document: &Value) -> Vec<Need> {
     }
     let meta = document.at("metadata");
     let fault = || texts::no_ingress_controller(meta.at("name").text());
-    let class = |line: String| need(ctx, "IngressClass", document, line, fault());
+    let class = |label, line| Need::new(ctx.format(label), line, vec![ctx.diagnosis(fault())]);
     let own = installed.map_or(NGINX, Object::name);
     let named = document.at("spec").at("ingressClassName").text();
+    let annotated = meta.at("annotations").at(CLASS_ANNOTATION).text();
     let mut needs = Vec::new();
     match ctx.get(Resource::INGRESSCLASSES, "", named) {
         Some(class) if is_nginx(class) => {}
         None if named == own => {}
-        None if named.is_empty() && meta.at("annotations").at(CLASS_ANNOTATION).text() == NGINX => {
-        }
+        None if named.is_empty() && annotated == NGINX => {}
         None if !named.is_empty() => {
             let spec = Value::map([("controller", INGRESS_NGINX.into())]);
-            needs.push(class(create(("networking.k8s.io/v1", "IngressClass"), "", named, spec)));
+            let line = create(("networking.k8s.io/v1", "IngressClass"), "", named, spec);
+            needs.push(class(application::class_served_by_nginx(named), line));
         }
         _ => {
             let patch = shell::set_in_spec(document, "ingressClassName", own);
-            needs.push(Need { follows_apply: true, ..class(patch) });
+            let name = meta.at("name").text();
+            let label = match if named.is_empty() { annotated } else { named } {
+                "" => application::class_set(name, own),
+                old => application::class_replaced(name, old, own),
+            };
+            needs.push(Need { follows_apply: true, ..class(label, patch) });
         }
     }
     if installed.is_none() {

@@ -127,7 +127,7 @@ fn of_mount(ctx: Context<'_>, object: &Object, volume: &str, cause: MountFailure
         MountFailure::HostPath => return stand_ins::host_path(ctx, object, volume, node),
         MountFailure::Claim => {
             let found = pod.and_then(|pod| scheduling::claim_fault(ctx, object, pod));
-            return found.unwrap_or_else(|| ctx.diagnosis(texts::retrying()));
+            return found.unwrap_or_else(|| ctx.retrying());
         }
         MountFailure::NoDriver => texts::no_csi_driver(volume, node),
         MountFailure::Other => texts::mount(volume),

@@ -39,7 +39,7 @@ pub(crate) fn diagnose(ctx: Context<'_>, pod: &Object, volume: Option<&str>) -> 
             None => Some(of_object(ctx, id)),
         }
     });
-    let Some(found) = found else { return ctx.diagnosis(texts::retrying()) };
+    let Some(found) = found else { return ctx.retrying() };
     let kinds = [&super::workload::KINDS[..], &[Resource::CONFIGMAPS, Resource::SECRETS]].concat();
     rules::explain(ctx, pod, &kinds, found)
 }

@@ -83,6 +83,13 @@ crate::texts! {
     with_dummies(kind: &str, name: &str) = "{kind} `{name}`, as a placeholder", "{kind} `{name}`(더미)";
     volume_for(claim: &str) = "PersistentVolume for claim `{claim}`", "PVC `{claim}`에 쓸 퍼시스턴트볼륨";
     addon_for(addon: &str, kind: &str, name: &str) = "{addon}, for {kind} `{name}`", "{kind} `{name}`에 필요한 {addon}";
+    class_served_by_nginx(class: &str) = "IngressClass `{class}`, with ingress-nginx in place of its own controller",
+        "IngressClass `{class}`. 원래 컨트롤러 대신 ingress-nginx가 처리";
+    class_set(ingress: &str, class: &str) = "A change of Ingress `{ingress}`: its class becomes `{class}`",
+        "인그레스 `{ingress}` 변경: `{class}` 클래스 사용";
+    class_replaced(ingress: &str, old: &str, class: &str) =
+        "A change of Ingress `{ingress}`: class `{class}` in place of `{old}`, whose controller is not here",
+        "인그레스 `{ingress}` 변경: 컨트롤러가 없는 `{old}` 대신 `{class}` 클래스 사용";
     node_labels(labels: &str) = "Node label `{labels}`", "노드 레이블 `{labels}`";
     built_image(image: &str) = "Image `{image}`, assuming that you built it. If not, check its spelling",
         "이미지 `{image}`(직접 빌드했다고 가정합니다. 아니라면 철자를 확인하세요)";

@@ -208,6 +208,9 @@ impl Behavior {
                 return;
             }
         }
+        if let Some(port) = crate::interpreters::http_server_port(argv) {
+            return self.default_ports.push((port, Protocol::Http, Origin::Catalog));
+        }
         if self.runs_plain_tools || self.runs_to_completion {
             return;
         }

@@ -8,8 +8,10 @@ use super::{assumed, one_liners};
 use orrery_api::Str;
 use orrery_sim::{declined, wrap};
 use orrery_userland::ProgramState;
+use orrery_userland::dry_run::Stage;
 use orrery_userland::files::{Files, absolute_path};
 
+const HTTP_SERVER: &str = "http.server";
 /// Pieces of code that suggest that a one-liner does not end soon.
 const RUNS_ON: [&str; 8] = [
     ".listen(",
@@ -25,7 +27,7 @@ const RUNS_ON: [&str; 8] = [
 /// Runs an interpreter. Only the simplest one-liners run; a script is an unknown program.
 pub(crate) fn start(view: &mut View<'_>, name: &str, argv: &[Str]) -> ProgramState {
     let args = &argv[1..];
-    if let Some(at) = args.iter().position(|arg| arg == "http.server") {
+    if let Some(at) = args.iter().position(|arg| arg == HTTP_SERVER) {
         return http_server(view, &args[at + 1..]);
     }
     let is_eval_flag = |arg: &Str| {
@@ -76,12 +78,29 @@ pub(crate) fn missing_script(view: &mut View<'_>, name: &str, path: &str) -> Pro
     }
 }
 
-/// Runs `python -m http.server [PORT] [--bind ADDRESS] [--directory DIR]`.
-fn http_server(view: &mut View<'_>, args: &[Str]) -> ProgramState {
+/// Returns the port among the arguments of `http.server`.
+fn port_of(args: &[Str]) -> &str {
     let is_flag = |at: usize| args[at].starts_with('-');
     let takes_value = |at: usize| is_flag(at) && !args[at].contains('=') && args[at] != "--cgi";
     let operand = (0..args.len()).find(|at| !is_flag(*at) && (*at == 0 || !takes_value(at - 1)));
-    let port = operand.map_or("8000", |at| args[at].as_str());
+    operand.map_or("8000", |at| args[at].as_str())
+}
+
+/// Returns the port at which a command starts `http.server`, also from within a script.
+pub(crate) fn http_server_port(argv: &[Str]) -> Option<u16> {
+    argv.iter().find(|it| it.contains(HTTP_SERVER))?;
+    let run = Stage { variables: &[], files: &[], succeeds: true }.run(argv);
+    let started = run.commands.iter().find_map(|command| {
+        let at = command.iter().position(|arg| arg == HTTP_SERVER)?;
+        Some(&command[at + 1..])
+    });
+    // The port may be in a variable.
+    port_of(started.filter(|_| !run.has_read_unset_variable)?).parse().ok()
+}
+
+/// Runs `python -m http.server [PORT] [--bind ADDRESS] [--directory DIR]`.
+fn http_server(view: &mut View<'_>, args: &[Str]) -> ProgramState {
+    let port = port_of(args);
     if port.parse::<u16>().is_err() {
         return failed(
             2,

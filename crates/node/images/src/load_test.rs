@@ -214,7 +214,7 @@ impl LoadTest {
             (self.idle.len() as u32).min(self.options.requests.saturating_sub(self.planned));
         self.planned += count;
         match count == 0 && self.busy.is_empty() {
-            true => NextAction::Exit(vec![(Stream::Out, self.report(now).into())], 0),
+            true => NextAction::Exit(vec![(Stream::Out, self.report(now))], 0),
             false => NextAction::Send(Vec::new(), count),
         }
     }

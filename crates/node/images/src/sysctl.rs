@@ -58,10 +58,7 @@ pub(crate) fn sysctl(view: &mut View<'_>, args: &[&str]) -> ProgramState {
         return done(0, text);
     }
     let note = declined!("sysctl: the effect on programs and other containers is not simulated\n");
-    ProgramState::Exited {
-        output: vec![(Stream::Out, text.into()), (Stream::Err, note.into())],
-        code: 0,
-    }
+    ProgramState::Exited { output: vec![(Stream::Out, text.into()), (Stream::Err, note)], code: 0 }
 }
 
 fn read(view: &View<'_>, key: &str) -> Result<String, Printout> {

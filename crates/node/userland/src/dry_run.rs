@@ -4,7 +4,7 @@
 //! difference. A program that is started again gives the opposite result, which ends a loop that
 //! waits for it.
 
-use std::cell::RefCell;
+use std::cell::Cell;
 
 use orrery_api::Str;
 use orrery_sim::{Printout, Time};
@@ -53,7 +53,7 @@ impl Stage<'_> {
         }
         let run = DryRun { commands: vec![argv.to_vec()], ..DryRun::default() };
         let env = ProcessEnv { flavour: crate::Flavour::Busybox, ..ProcessEnv::default() };
-        let mut world = Stubs { stage: self, env, run, paths: RefCell::default() };
+        let mut world = Stubs { stage: self, env, run, paths: Cell::default() };
         let mut machine = Machine::default();
         let id = machine.start(Attachment::default(), shell, argv, &Input::Null);
         machine.run(&mut world);
@@ -71,15 +71,17 @@ struct Stubs<'a> {
     stage: Stage<'a>,
     env: ProcessEnv,
     run: DryRun,
-    paths: RefCell<Vec<Str>>,
+    /// A cell, because reading a file takes `&self`.
+    paths: Cell<Vec<Str>>,
 }
 
 impl Stubs<'_> {
     fn touch(&self, path: &str) -> Result<(), FsError> {
-        let mut paths = self.paths.borrow_mut();
+        let mut paths = self.paths.take();
         if paths.len() < COMMANDS_MAX && paths.iter().all(|it| it != path) {
             paths.push(path.into());
         }
+        self.paths.set(paths);
         Ok(())
     }
 }

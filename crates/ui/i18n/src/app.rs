@@ -103,6 +103,8 @@ texts! {
     IS_LOOPBACK = "This call stays inside the pod.", "파드 안에서 이루어지는 호출입니다.";
     IS_BY_PROGRAM = "The program's own configuration makes this call. Change it there.",
         "프로그램 자체 설정에 따른 호출입니다. 바꾸려면 그 설정을 수정하세요.";
+    only_for(source: &str, requests: &str) = "{source}, only for these requests: `{requests}`",
+        "{source}. 다음 요청에만 해당: `{requests}`";
     only_on(paths: &str) =
         "Only requests to `{paths}` cause this call. A choice here applies to all paths.",
         "`{paths}` 경로의 요청에서만 호출합니다. 여기서 선택하면 모든 경로에 적용됩니다.";

@@ -55,6 +55,8 @@ crate::texts! {
     /// The accessible name of a pod.
     pod_name(name: &str, status: &str, owner: &str) =
         "Pod {name}, {status}, owned by {owner}", "파드 {name}, {status}, 소유자 {owner}";
+    /// The accessible name of a pod that has no owner.
+    bare_pod_name(name: &str, status: &str) = "Pod {name}, {status}", "파드 {name}, {status}";
     /// The accessible name of a worker.
     worker_name(name: &str, status: &str, pods: usize) =
         "Node {name}, {status}, {pods} pod{s}", "노드 {name}, {status}, 파드 {pods}개";

@@ -14,6 +14,9 @@ use super::root_cause::{Outage, RootCause};
 use super::{Change, Findings, is_stand_in, result_of};
 use crate::advice;
 
+/// The folder from which the image `nginx` serves.
+const NGINX_ROOT: &str = "/usr/share/nginx/html";
+
 /// The texts on a failure, each in English and Korean.
 #[derive(Clone, Debug)]
 pub struct Explanation {
@@ -226,6 +229,12 @@ fn fix(findings: &Findings, workload: Option<&Object>) -> (Texts, Option<(Change
                 change(container, ("readinessProbe", probe), texts::ADD_PROBE),
             );
         }
+        (Cause::ErrorStatus, _) if has_empty_root(findings) => {
+            let hook = own(&["lifecycle"]).is_none().then(page_hook);
+            let change =
+                hook.and_then(|it| change(container, ("lifecycle", it), texts::WRITE_PAGE));
+            return (texts::FIX_EMPTY_ROOT, change);
+        }
         _ if failure.error == Some(CallError::NoDns) => texts::FIX_DNS,
         // MetalLB announces no Service that has no ready pod.
         _ if is_unannounced && has_no_endpoint && findings.is_starting() => texts::FIX_STARTING,
@@ -257,6 +266,22 @@ fn fix(findings: &Findings, workload: Option<&Object>) -> (Texts, Option<(Change
         (Cause::ClientDown, _) => texts::FIX_CLIENT,
     };
     (text, None)
+}
+
+/// Returns whether nginx has refused a request while a volume covers its pages.
+fn has_empty_root(findings: &Findings) -> bool {
+    let Some((_, container)) = server(findings) else { return false };
+    let covers = |path: &str| path.trim_end_matches('/') == NGINX_ROOT;
+    findings.failure.root_span().symptom == Some(Symptom::Status(403))
+        && orrery_images::Image::find(&container.image).is_some_and(|it| it.like() == "nginx")
+        && container.volume_mounts.iter().any(|it| covers(it.at("mountPath").text()))
+}
+
+/// Returns a `lifecycle` that gives nginx a page, unless it has one.
+fn page_hook() -> Value {
+    let script = format!("cd {NGINX_ROOT} && (test -e index.html || hostname > index.html)");
+    let command = ["sh", "-c", &script].map(Value::from).to_vec();
+    Value::map([("postStart", Value::map([("exec", Value::map([("command", command.into())]))]))])
 }
 
 /// Returns whether a Deployment with the strategy `Recreate` got a new template before the failure.

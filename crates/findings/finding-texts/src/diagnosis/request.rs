@@ -151,6 +151,9 @@ crate::texts! {
         "서비스의 `targetPort`를 애플리케이션이 여는 포트로 맞추세요.";
     FIX_SERVICE = "Restore the Service. If it has a new address or port, start the traffic again.",
         "서비스를 복구하세요. 주소나 포트가 바뀌었다면 트래픽을 다시 시작하세요.";
+    FIX_EMPTY_ROOT = "A volume covers the folder from which nginx serves. nginx answers 403 while that folder has no index.html, and a new volume is empty.",
+        "볼륨이 nginx의 문서 폴더를 가리고 있습니다. 이 폴더에 index.html이 없으면 nginx는 403을 응답하는데, 새 볼륨은 비어 있습니다.";
+    WRITE_PAGE = "Write a page at each start", "시작할 때 페이지 만들기";
     FIX_STATUS = "The logs of the server may say why. A readiness probe on the same path takes such a pod out of the endpoints.",
         "서버의 로그에서 원인을 찾아보세요. 같은 경로에 readiness 프로브를 두면 이런 파드는 엔드포인트에서 빠집니다.";
     FIX_TLS = "Traffic to port 443 uses TLS, so the server must speak it.",

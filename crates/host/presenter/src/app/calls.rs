@@ -37,7 +37,12 @@ fn source(call: &Call) -> Words {
         SourceKind::Catalog => texts::FROM_CATALOG.into(),
         _ => texts::assumed_from(&call.source.to_string()),
     };
-    text.brief_in_both()
+    // Two calls of one address may differ only in this.
+    let requests: Vec<String> = call.only.describe().collect();
+    match requests.join(", ").as_str() {
+        "" => text.brief_in_both(),
+        requests => in_each(|lang| texts::only_for(&text.brief(lang), requests).text(lang).into()),
+    }
 }
 
 fn notes(caller: &Workload, call: &Call, error: Option<&CallError>) -> Vec<Words> {

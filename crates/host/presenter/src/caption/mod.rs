@@ -109,6 +109,8 @@ impl Situation<'_> {
         // An outage's own sentence says that nobody acts.
         let has_told =
             has_told || !fault.allows_count && self.latest.is_some_and(|it| it.is_stalled);
+        // The news would be that same refusal.
+        let has_told = has_told || problem.is_some_and(|it| it.is_refusal);
         let more = self.news(false).or_else(state).filter(|_| !has_told);
         let both =
             more.map(|more| in_each(|lang| joined([fault.text[lang].clone(), more[lang].clone()])));

@@ -75,6 +75,12 @@ impl<'a> Reading<'a> {
 }
 
 impl Reconcile<'_> {
+    /// Returns the controller manager in which it ran.
+    pub(super) const fn manager(&self) -> Option<Component> {
+        let Record::Controllers(at, _) = self.start.record.payload else { return None };
+        Some(Component::ControllerManager(at))
+    }
+
     /// Returns the number of pods that a ReplicaSet found and wanted, from its log line.
     pub(super) fn count(&self) -> Option<Observation> {
         let mut own = self.steps.iter().rev().flat_map(|step| {

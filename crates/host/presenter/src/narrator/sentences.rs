@@ -248,6 +248,7 @@ fn note(scene: &Scene, is_replayed: bool, lang: Lang) -> String {
         Action::Started(_) => texts::pods_in_all(scene.total),
         // Each repetition has other numbers.
         Action::Scaled { .. } | Action::Endpoints { .. } => texts::first_step_of(scene.total),
+        Action::RulesSynced => texts::on_each_machine(scene.total),
         _ => texts::in_all(scene.total),
     };
     match scene.total > 1 && !phrases::is_counted(&act.action) && act.failover().is_none() {

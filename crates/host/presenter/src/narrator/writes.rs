@@ -135,8 +135,16 @@ impl Narrator {
             }
             _ => {}
         }
-        let watch = self.watch_behind(&reconcile);
-        let cause = watch.as_ref().and_then(|(_, write)| write.thread);
+        let watch = match self.watch_behind(&reconcile) {
+            // A controller writes its revisions itself, on the way from a change of its workload.
+            Some((trip, _)) if trip.object.id.kind == "ControllerRevision" => {
+                let trip =
+                    reconcile.manager().and_then(|to| self.delivery(it, &reconcile.object, to));
+                trip.map(|trip| (trip, None))
+            }
+            watch => watch.map(|(trip, write)| (trip, write.thread)),
+        };
+        let cause = watch.as_ref().and_then(|(_, thread)| *thread);
         let change = watch.as_ref().map(|(it, _)| (it.object.clone(), it.action.clone()));
         // Such a step comes after other changes, of which the last explains nothing.
         let is_last_of_several = matches!(act.action, Action::Completed | Action::Bound(_));
@@ -206,6 +214,10 @@ impl Narrator {
             let service = ObjectId::new("Service", &id.namespace, service);
             self.touch(&service, write.thread);
             return self.hand_over(&service, it.id);
+        }
+        let keeps_revisions = matches!(id.kind.as_str(), "StatefulSet" | "DaemonSet");
+        if keeps_revisions && matches!(write.action, Action::Created | Action::NewTemplate(_)) {
+            self.hand_over(id, it.id);
         }
         if let Action::ReadyReplicas(_) = write.action
             && let Some(thread) = write.thread.and_then(|key| self.threads.get_mut(&key))

@@ -51,6 +51,8 @@ pub(crate) struct WorstProblem {
     pub cause: Bilingual,
     /// Whether it is something that the cluster lacks.
     pub is_need: bool,
+    /// Whether it is that a file could not be applied.
+    pub is_refusal: bool,
 }
 
 /// A panel with the state and frame that it was built in.
@@ -94,6 +96,7 @@ impl Panels {
         let worst = first(Lang::En).and_then(|english| {
             Some(WorstProblem {
                 is_need: !english.diagnosis.placeholders.is_empty(),
+                is_refusal: english.is_refusal,
                 cause: [english.diagnosis.cause, first(Lang::Ko)?.diagnosis.cause],
             })
         });

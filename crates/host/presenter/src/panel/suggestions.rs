@@ -95,7 +95,11 @@ impl Suggester<'_> {
             let mut pods = self.picture.pods.values();
             pods.any(|it| it.owner.id == *id && it.look == PodDisplayState::Ready)
         };
+        // A second Service would hide that the user's own selects nothing.
+        let selects_nothing = |it: &Target| it.id.kind == "Service" && it.workloads.is_empty();
+        let would_hide = target.needs_service && self.traffic.targets.iter().any(selects_nothing);
         self.traffic.stream.is_none()
+            && !would_hide
             && (target.workloads.is_empty() || target.workloads.iter().any(has_ready_pod))
             && pod.look == PodDisplayState::Ready
             && !pod.is_system()

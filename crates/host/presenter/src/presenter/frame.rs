@@ -346,6 +346,12 @@ impl Presenter {
         let is_stale = self.refresh == Refresh::All || update.iter().any(is_status);
         if self.pictures.loads().is_none() && is_stale {
             self.panels.forget_diagnoses();
+            // The page reads its panels at each tick, and they must count what the map counts.
+            let is_count =
+                |it: &PictureChange| matches!(it, PictureChange::Object(it) if it.ready.is_some());
+            if update.iter().any(is_count) {
+                self.out.push(Change::Clock(self.clock()));
+            }
         }
         self.out.extend(update.into_iter().map(Change::Picture));
     }

@@ -28,6 +28,7 @@ mod pod_env;
 mod pod_truth;
 mod posters;
 mod profiles;
+mod provided;
 mod raft;
 mod raft_sandbox;
 mod raft_writes;

@@ -8,6 +8,9 @@ use orrery_view::story::StoryAction;
 use orrery_view::walkthrough::StepContent;
 
 const WEB: &str = "kubectl create deployment web --image=nginx:1.27 --replicas=3";
+const STATEFUL_SET: &str = "echo '{apiVersion: apps/v1, kind: StatefulSet, metadata: {name: db}, \
+    spec: {selector: {matchLabels: {a: b}}, template: {metadata: {labels: {a: b}}, \
+    spec: {containers: [{name: db, image: redis}]}}}}' | kubectl apply -f -";
 const EXPOSE: &str = "kubectl expose deployment web --port=80";
 const DELETE: &str = "kubectl delete $(kubectl get pods -o name | head -1)";
 const UPDATE: &str = "kubectl set image deployment/web nginx=nginx:1.28";
@@ -21,6 +24,7 @@ const REQUESTS: &str = "kubectl set resources deployment web --requests=cpu=1m";
 /// A title, the lines that lead up to a story, and the seconds after its last line.
 const CASES: &[(&str, &[&str], u64)] = &[
     ("a new Deployment", &[WEB], 15),
+    ("a new StatefulSet", &[STATEFUL_SET], 15),
     ("a deleted pod", &[WEB, DELETE], 8),
     ("scaling up", &[WEB, "kubectl scale deployment web --replicas=5"], 8),
     ("a thousand events", &[WEB, "kubectl scale deployment web --replicas=200"], 60),

@@ -243,7 +243,7 @@ fn scaling_down_is_not_called_all_ready() {
     page.run_for("kubectl create deployment web --image=nginx --replicas=60", 40);
     page.run_for("kubectl scale deployment web --replicas=6", 1);
     let count = pods_state(&page.picture, &Default::default()).unwrap().count.unwrap();
-    assert!(count.brief(Lang::En).ends_with("left, with `6` wanted."), "{count:?}");
+    assert!(count.brief(Lang::En).ends_with("present, with `6` wanted."), "{count:?}");
 }
 
 #[test]

@@ -14,7 +14,7 @@ pub(super) struct Shown {
     pub requests: RequestsView,
     rollouts: Arc<Rollouts>,
     pub failure: Option<Arc<FailureView>>,
-    replayed: Option<(u64, u64)>,
+    pub replayed: Option<(u64, u64)>,
 }
 
 impl Shown {

@@ -151,10 +151,17 @@ fn expose_command(workload: &Object, name: &str, port: u16) -> Option<String> {
     let is_refused = matches!(workload.resource(), Resource::STATEFULSETS | Resource::DAEMONSETS)
         || !body.at_path(&["spec", "selector", "matchExpressions"]).items().is_empty();
     if !is_refused && name == workload.name() {
-        return Some(shell::kubectl("expose", workload, &format!("--port={port}")));
+        let expose = shell::kubectl("expose", workload, &format!("--port={port}"));
+        if !Template::of(workload)?.meta.labels.is_empty() {
+            return Some(expose);
+        }
+        // A Service selects by labels, which a bare pod may lack.
+        let label = shell::kubectl("label", workload, &shell::word(&format!("run={name:.63}")));
+        return Some(format!("{label} && {expose}"));
     }
     let service = format!("{}{}", shell::word(name), shell::namespace_flag(workload.namespace()));
-    let selector = Selector::from_map(&Template::of(workload)?.meta.labels).to_string();
+    let template = Template::of(workload).filter(|it| !it.meta.labels.is_empty())?;
+    let selector = Selector::from_map(&template.meta.labels).to_string();
     let create = format!("kubectl create service clusterip {service} --tcp={port}");
     Some(format!("{create} && kubectl set selector service {service} {}", shell::word(&selector)))
 }
@@ -217,7 +224,7 @@ fn protocol(cluster: &Cluster, service: &Object, port: i32) -> Option<Protocol> 
 
 /// Returns the port on which a workload serves HTTP, if it still needs a Service.
 fn port(cluster: &Cluster, workload: &Object, services: &[&Object]) -> Option<u16> {
-    let template = Template::of(workload).filter(|it| !it.meta.labels.is_empty())?;
+    let template = Template::of(workload)?;
     let is_in_the_way = |service: &&Object| {
         let selects = |it: &Service| template.is_selected_by(&it.spec.selector);
         is_callable(service)

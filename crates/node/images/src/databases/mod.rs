@@ -268,7 +268,7 @@ impl DatabaseClient {
         let is_stopped = self.stops_on_error && !self.has_command;
         let code = i32::from(!error.is_empty()) * if is_stopped { 3 } else { 1 };
         if let Some(path) = &self.script {
-            error = wrap!(error, "psql:{path}:{line}: {error}").into();
+            error = wrap!(error, "psql:{path}:{line}: {error}");
         }
         let mut output = vec![(Stream::Out, out)];
         output.extend((code != 0).then(|| (Stream::Err, error + "\n")));

@@ -291,7 +291,7 @@ fn listen(view: &mut View<'_>, site: Site) {
         return log(
             view,
             "emerg",
-            &format!("setgid({WORKER_USER}) failed (1: Operation not permitted)"),
+            format!("setgid({WORKER_USER}) failed (1: Operation not permitted)"),
         );
     }
     view.container_mut().listeners.extend(listeners);

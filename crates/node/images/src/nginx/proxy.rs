@@ -280,7 +280,7 @@ fn response_to(view: &mut View<'_>, result: &NetResult) -> HttpResponse {
         NetResult::Closed(_) | NetResult::NoResponse(..) => "reading response header from",
         _ => "connecting to",
     };
-    log(view, "error", &format!("{reason} while {step} upstream"));
+    log(view, "error", format!("{reason} while {step} upstream"));
     page(view, code)
 }
 

@@ -1,8 +1,9 @@
 //! Assumes that a command succeeds if it fails only for what Orrery or the input does not have.
 //!
 //! Every command first runs as it is written. `symptoms` finds those that failed in a start or
-//! after it, and `blame` tells from a dry run of the `script` and the stated causes whether the manifest is plainly at
-//! fault. Any other is replaced by an unknown program, and the start is repeated.
+//! after it. `blame` tells from their causes and from a dry run of the `script` whether the
+//! manifest is plainly at fault. Any other is replaced by an unknown program, and the start is
+//! repeated.
 //!
 //! Invariant: each part of a container is replaced at most once, so the repetition ends.
 

@@ -143,7 +143,7 @@ impl Clues<'_> {
             Topic::NodeChoice => Some("nodeSelector|nodeName|nodeAffinity"),
             Topic::PodAntiAffinity => Some("affinity"),
             Topic::Security => Some("securityContext"),
-            Topic::AttachedElsewhere | Topic::Other => None,
+            Topic::AttachedElsewhere | Topic::Retry | Topic::Other => None,
         };
         let is_quoted = |it: &str| {
             it != self.tested.workload().name() && self.evidence.contains(&format!("\"{it}\""))

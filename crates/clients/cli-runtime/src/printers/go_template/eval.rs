@@ -7,7 +7,7 @@ use super::tree::{Arg, CommandNode, Node, Operand, Pipeline};
 use super::{NIL, TemplateValue, format};
 use orrery_api::{Value, quote};
 use orrery_sim::budget::DEPTH_MAX;
-use orrery_sim::{Printout, wrap};
+use orrery_sim::{Printout, declined, wrap};
 
 type Result<T> = std::result::Result<T, Printout>;
 
@@ -80,7 +80,7 @@ impl<'a> ExecState<'a> {
 
     fn enter(&mut self) -> Result<()> {
         let entered = self.runtime.budget.enter();
-        entered.or_else(|_| self.fail(format!("exceeded maximum template depth ({DEPTH_MAX})")))
+        entered.or_else(|_| self.fail(declined!("exceeded maximum template depth ({DEPTH_MAX})")))
     }
 
     fn walk(&mut self, walk: &'a [Node], dot: &TemplateValue) -> Result<Flow> {

@@ -95,7 +95,7 @@ pub(super) fn run(
         Some("preflight") => Ok(run_preflight(&discovery, parsed, ctx)),
         Some("control-plane-check") => master::check(parsed, ctx),
         Some("discovery") => Ok(discover(&discovery, ctx)),
-        Some(_) if parsed.has("dry-run") => Err((not_simulated(parsed) + " with --dry-run")),
+        Some(_) if parsed.has("dry-run") => Err(not_simulated(parsed) + " with --dry-run"),
         Some("control-plane-prepare") => Ok(master::prepare(parsed, ctx)),
         Some("control-plane-join") => Ok(master::start(parsed, ctx)),
         Some("kubelet-start") => start_kubelet(&discovery, parsed, ctx),

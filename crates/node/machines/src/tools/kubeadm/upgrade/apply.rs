@@ -36,7 +36,7 @@ pub(super) fn run_phase(
 ) -> Result<ToolResult, Printout> {
     match *words {
         ["preflight", version] => preflight(version, parsed, ctx),
-        _ if parsed.has("dry-run") => Err((not_simulated(parsed) + " with --dry-run")),
+        _ if parsed.has("dry-run") => Err(not_simulated(parsed) + " with --dry-run"),
         ["is-ready", name, version] => {
             let is_ready = component::is_ready(name, version.trim_start_matches('v'), ctx);
             Ok(ToolResult { code: i32::from(!is_ready), ..ToolResult::default() })

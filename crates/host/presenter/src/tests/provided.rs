@@ -1,0 +1,90 @@
+//! Tests that a button says what it changes, and that none hides a fault of a pasted application.
+
+use super::*;
+
+fn applied(text: &str) -> Page {
+    let mut page = Page::new();
+    page.apply_text("app.yaml", text);
+    page.play(40);
+    page
+}
+
+fn pod(metadata: &str, container: &str, more: &str) -> String {
+    format!(
+        "{{apiVersion: v1, kind: Pod, metadata: {{name: web, {metadata}}},
+          spec: {{containers: [{{name: web, {container}}}], {more}}}}}\n"
+    )
+}
+
+fn details(page: &mut Page) -> String {
+    format!("{:?}", page.application())
+}
+
+#[test]
+fn the_list_of_needs_says_that_an_ingress_gets_another_class() {
+    let ingress = |metadata: &str, spec: &str| {
+        format!(
+            "{{apiVersion: networking.k8s.io/v1, kind: Ingress, metadata: {{name: a, {metadata}}},
+              spec: {{defaultBackend: {{service: {{name: a, port: {{number: 80}}}}}}, {spec}}}}}"
+        )
+    };
+    for (text, expected) in [
+        (ingress("annotations: {kubernetes.io/ingress.class: alb}", ""), "in place of `alb`"),
+        (ingress("", "ingressClassName: alb"), "`alb`, with ingress-nginx in place of its own"),
+        (ingress("", ""), "its class becomes `nginx`"),
+    ] {
+        let details = details(&mut applied(&text));
+        assert!(details.contains(expected), "{details}");
+    }
+}
+
+#[test]
+fn once_a_secret_is_provided_details_says_that_the_kubelet_tries_again() {
+    let volume = "volumes: [{name: keys, secret: {secretName: keys}}]";
+    let mounts = "image: nginx, volumeMounts: [{name: keys, mountPath: /keys}]";
+    let mut page = applied(&pod("", mounts, volume));
+    page.run_for("kubectl create secret generic keys", 1);
+    assert_eq!(page.problems(), []);
+    assert!(details(&mut page).contains("The kubelet tries again"));
+}
+
+#[test]
+fn no_suggestion_adds_a_service_beside_one_that_selects_nothing() {
+    let mut page = applied(&pod("labels: {app: web}", "image: nginx", ""));
+    let topic = Topic::Workload(ObjectId::new("Pod", "default", "web"));
+    assert!(format!("{:?}", page.panel(&topic)).contains("SendUsers"));
+    page.run_for("kubectl create service clusterip other --tcp=80", 5);
+    assert!(!format!("{:?}", page.panel(&topic)).contains("SendUsers"));
+}
+
+#[test]
+fn users_reach_a_bare_pod_at_the_port_that_its_script_opens() {
+    let container = "image: 'python:3.12', ports: [{containerPort: 8080}], \
+        command: [sh, -c, 'cd /tmp; python -m http.server 8081']";
+    let mut page = applied(&pod("", container, ""));
+    let start = page.traffic.view.targets[0].start.clone();
+    assert!(start.contains("--port=8081"), "{start}");
+    page.run_for(&start, 10);
+    assert!(page.traffic.requests.answered > 0 && page.traffic.requests.failed == 0);
+}
+
+#[test]
+fn a_volume_over_the_pages_of_nginx_is_named_and_a_hook_fills_it() {
+    let mounts = "volumeMounts: [{name: pages, mountPath: /usr/share/nginx/html}]";
+    let text = format!(
+        "{{apiVersion: apps/v1, kind: Deployment, metadata: {{name: web}},
+          spec: {{selector: {{matchLabels: {{app: web}}}},
+            template: {{metadata: {{labels: {{app: web}}}},
+              spec: {{containers: [{{name: web, image: nginx, {mounts}}}],
+                volumes: [{{name: pages, emptyDir: {{}}}}]}}}}}}}}\n"
+    );
+    let mut page = applied(&text);
+    let start = page.traffic.view.targets[0].start.clone();
+    page.run_for(&start, 5);
+    page.perform(Intent::Select(Some(Subject::Failure(1))));
+    let failure = format!("{:?}", page.traffic.failure);
+    assert!(failure.contains("A volume covers the folder"), "{failure}");
+    page.perform(Intent::ReplayWithFix(vec![FileView { name: "app.yaml".into(), text }]));
+    let (before, after) = page.traffic.replayed.take().unwrap();
+    assert!(before > 0 && after == 0, "{before} {after}");
+}
