@@ -20,6 +20,7 @@ import { measureChoices, measureFigure, measureOffline, measurePosters } from ".
 import { largeBenchmarks, measureLarge } from "./lib/large-benchmarks.mjs";
 import { Playground } from "./lib/playground.mjs";
 import { beatBenchmarks, measureBeats } from "./lib/story-benchmarks.mjs";
+import { measureReruns } from "./lib/spread.mjs";
 import { measureStress } from "./lib/stress.mjs";
 
 const timeoutMinutes = 20;
@@ -31,13 +32,14 @@ const runningPod = { selector: ".pod__face", text: "Running" };
 const connection = new Connection({ bitsPerSecond: 10_000_000, roundTripMs: 20 });
 
 const requested = process.argv.slice(2);
-const outside = [...startupBenchmarks, ...Object.keys(largeBenchmarks), "stress-test", "boutique", "findings-boutique", "return-cluster", "first-figure", "first-posters", "offline-pod", "first-beat", "figure-choice", ...Object.keys(beatBenchmarks)];
+const outside = [...startupBenchmarks, ...Object.keys(largeBenchmarks), "stress-test", "boutique", "findings-boutique", "reruns", "return-cluster", "first-figure", "first-posters", "offline-pod", "first-beat", "figure-choice", ...Object.keys(beatBenchmarks)];
 const inPage = requested.filter((name) => !outside.includes(name));
 
 if (requested.includes("boutique")) await open(new Playground(), measureBoutique);
 if (requested.includes("findings-boutique")) {
   await open(new Playground(), (playground) => playground.visit({}, measureFindings));
 }
+if (requested.includes("reruns")) await open(new Playground(), measureReruns);
 if (requested.includes("stress-test")) {
   await open(new Playground(), (playground) => playground.visit({}, measureStress));
 }

@@ -5,6 +5,7 @@ import { assertAccessible } from "./lib/accessibility.mjs";
 import { link } from "./lib/link.mjs";
 import { sizes } from "./lib/playground.mjs";
 import { button, see, setSpeed } from "./lib/screen.mjs";
+import { SKEWED } from "./lib/spread.mjs";
 import { playground, test } from "./lib/test.mjs";
 import { ready } from "./lib/wait.mjs";
 
@@ -24,29 +25,6 @@ spec:
       containers:
         - name: db
           image: mysql:8.4
-`;
-
-const SKEWED = `cluster teaching
-nodes 3 cpu=2 memory=4Gi zones=3
-seed 3
-file web.yaml <<EOF
-apiVersion: apps/v1
-kind: Deployment
-metadata: {name: web}
-spec:
-  replicas: 6
-  selector: {matchLabels: {app: web}}
-  template:
-    metadata: {labels: {app: web}}
-    spec:
-      topologySpreadConstraints:
-      - {maxSkew: 1, topologyKey: topology.kubernetes.io/zone, whenUnsatisfiable: DoNotSchedule, labelSelector: {matchLabels: {app: web}}}
-      containers: [{name: web, image: nginx}]
-EOF
-$ kubectl apply -f web.yaml
-wait 30s
-$ kubectl rollout restart deploy/web
-wait 60s
 `;
 
 /**
