@@ -238,8 +238,10 @@ pub fn is_valid_image(name: &str) -> bool {
             && part.bytes().all(allowed)
     };
     let path = match path.split_once('/') {
-        // The first component is a registry host if it has a dot or a port, or is `localhost`.
-        Some((host, rest)) if host.contains(['.', ':']) || host == "localhost" => rest,
+        // The first component may be a registry's host, which can have capitals and a port.
+        Some((host, rest)) if host.contains(['.', ':']) || is_component(&host.to_lowercase()) => {
+            rest
+        }
         _ => path,
     };
     digest.is_none_or(is_digest) && tag.is_none_or(is_tag) && path.split('/').all(is_component)

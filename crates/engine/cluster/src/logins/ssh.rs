@@ -109,7 +109,7 @@ impl Cluster {
             let Some(files) = self.files_of_mut(*to) else { continue };
             let tree = tree.map_err(|reason| wrap!(reason, "{source}: {reason}"));
             if let Err(reason) = tree.and_then(|tree| ssh::write_tree(&path, tree, files)) {
-                result.output.push((Stream::Err, wrap!(reason, "scp: {reason}\n").into()));
+                result.output.push((Stream::Err, wrap!(reason, "scp: {reason}\n")));
                 result.code = 1;
             }
         }

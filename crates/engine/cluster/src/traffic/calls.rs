@@ -146,7 +146,7 @@ impl DataPlane<'_> {
     ) -> Option<NetResult> {
         if intent.port().is_none() {
             return Some(match self.route_ping(&source, ip, trace) {
-                Destination::Dropped => trace.time_out(intent, ip),
+                Destination::Dropped | Destination::Unresolved => trace.time_out(intent, ip),
                 _ => {
                     trace.elapsed += LOOKUP_DURATION;
                     NetResult::Reached(ip)

@@ -272,7 +272,7 @@ impl DataPlane<'_> {
         let ip = source.as_ref().and_then(|source| self.resolve_name(source, &name, trace));
         let Some((source, ip)) = source.zip(ip) else {
             let reason = format!("dial tcp: lookup {name}: no such host");
-            return client.kubectl.fail(&format!("Unable to connect to the server: {reason}"));
+            return client.kubectl.fail(format!("Unable to connect to the server: {reason}"));
         };
         match self.route_packet(&source, ip, orrery_network::Protocol::Tcp, port, trace) {
             Destination::Apiserver(at) => {
@@ -284,9 +284,13 @@ impl DataPlane<'_> {
             Destination::Dropped => {
                 trace.elapsed += DIAL_TIMEOUT;
                 let reason = format!("dial tcp {ip}:{port}: i/o timeout");
-                client.kubectl.fail(&format!("Unable to connect to the server: {reason}"));
+                client.kubectl.fail(format!("Unable to connect to the server: {reason}"));
             }
-            Destination::Refused => client.kubectl.fail(&format!(
+            Destination::Unresolved => {
+                let reason = format!("dial tcp {ip}:{port}: connect: no route to host");
+                client.kubectl.fail(format!("Unable to connect to the server: {reason}"));
+            }
+            Destination::Refused => client.kubectl.fail(format!(
                 "The connection to the server {name}:{port} was refused - did you specify the right \
                  host or port?"
             )),

@@ -318,6 +318,10 @@ impl DataPlane<'_> {
                 request.retransmit(self.sim.now)
             }
             Destination::Refused | Destination::Rejected => Next::Done(NetResult::Refused(ip)),
+            Destination::Unresolved => match self.sim.now.since(request.sent) {
+                waited if waited >= ARP_TIMEOUT => Next::Done(NetResult::NoRoute(ip, waited)),
+                _ => request.retransmit(self.sim.now),
+            },
             Destination::Dropped => {
                 match (&request.trace.error, self.sim.now.since(request.sent)) {
                     (Some(CallError::NoPodAt(to)), waited)

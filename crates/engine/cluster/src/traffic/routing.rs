@@ -55,6 +55,8 @@ pub(super) enum Destination {
     Rejected,
     /// The packet is dropped, and the sender times out.
     Dropped,
+    /// No machine of the nodes' network answers ARP for the address.
+    Unresolved,
 }
 
 impl PacketSource {
@@ -177,7 +179,7 @@ impl DataPlane<'_> {
                 (self.view().diagnose_no_rule(flow, host, service.as_ref()), Destination::Dropped)
             }
             [192, 168, ..] if self.topology.host_at(ip).is_none() => {
-                (self.view().diagnose_unannounced_ip(ip), Destination::Refused)
+                (self.view().diagnose_unannounced_ip(ip), Destination::Unresolved)
             }
             _ if self.cloud.is_some_and(|cloud| cloud.balancer_at(ip).is_some()) => {
                 (self.view().diagnose_unannounced_ip(ip), Destination::Dropped)

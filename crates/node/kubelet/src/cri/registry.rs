@@ -168,6 +168,10 @@ fn total_kilobytes(reference: &Reference, entry: Option<images::Image>, is_alpin
 /// Returns whether a host name fails to resolve. Models public DNS, which reserves these domains
 /// for examples.
 pub(super) fn is_unresolvable(host: &str) -> bool {
+    // A first part with a capital letter, such as that of `Me/app`, counts as a registry's host.
+    if !host.contains(['.', ':']) && host != "localhost" {
+        return true;
+    }
     let host = host.split(':').next().unwrap_or_default();
     [".example.com", ".example.net", ".example.org", ".example", ".invalid", ".test"]
         .iter()
@@ -233,6 +237,9 @@ mod tests {
         assert!(image("example.com/team/app:v1").is_ok());
         let error = image("registry.example.com/shop/api:2").unwrap_err().0;
         assert!(error.ends_with("lookup registry.example.com on 192.168.1.1:53: no such host"));
+        assert!(
+            image("Me/app").unwrap_err().0.ends_with("lookup Me on 192.168.1.1:53: no such host")
+        );
     }
 
     #[test]
