@@ -88,10 +88,27 @@ pub(crate) fn serve_at(
         let is_nginx = matches!(listener.handler, Handler::Nginx(_));
         if is_nginx || matches!(listener.handler, Handler::StaticFiles(_, "httpd")) {
             log_access(view, request, response, (client, is_nginx), &AccessLog::Stdout);
+        } else if matches!(listener.handler, Handler::StaticFiles(_, "python")) {
+            log_python_access(view, request, response.code, client);
         }
     }
     view.attachment = attachment;
     reply
+}
+
+/// Logs a request as Python's `http.server` does.
+fn log_python_access(view: &mut View<'_>, request: &HttpRequest, code: u16, client: &str) {
+    if client.is_empty() {
+        return;
+    }
+    let now = view.now;
+    let time = Timestamp::at(now).common_log().to_string();
+    let time = time.trim_end_matches(" +0000").replacen(':', " ", 1);
+    let HttpRequest { method, path, query, .. } = request;
+    let mark = if query.is_empty() { "" } else { "?" };
+    let line =
+        format!("{client} - - [{time}] \"{method} {path}{mark}{query} HTTP/1.1\" {code} -\n");
+    view.container_mut().log(now, Stream::Err, &line);
 }
 
 /// Returns the program's own listener to which an overridden port leads: that of the same port, or

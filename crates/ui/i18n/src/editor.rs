@@ -33,6 +33,8 @@ crate::texts! {
     CREATE_IN_DETAILS = "After Apply, Details offers to create it.",
         "적용한 뒤 상세 패널에서 만들 수 있습니다.";
     ORIGINAL = "Kubernetes' message", "쿠버네티스 메시지";
+    APPLY_CORRECTED = "The check finds no error in the file now. Apply it again.",
+        "이제 파일에서 오류가 발견되지 않습니다. 다시 적용하세요.";
     FIX = "Fix", "수정";
     FIX_ALL = "Fix all", "모두 수정";
     show_line(line: u32) = "Show line {line}", "{line}번째 줄 보기";

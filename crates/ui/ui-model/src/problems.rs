@@ -2,7 +2,7 @@
 
 use orrery_i18n::{Lang, editor as texts};
 use orrery_view::editor::{Diagnostic, Severity};
-use orrery_view::review::Review;
+use orrery_view::review::{Review, Verdict};
 use orrery_view::subject::ObjectId;
 
 use crate::panel::{Block, ButtonAction, Headline, Panel};
@@ -21,6 +21,9 @@ pub fn join(panel: Panel, review: &Review, is_applied: bool, lang: Lang) -> Pane
             if is_refusal_of(head, review) && !errors.is_empty() {
                 blocks.extend(errors.into_iter().map(|it| error(head, it, lang)));
                 continue;
+            }
+            if is_refusal_of(head, review) && review.verdict == Verdict::Accepted {
+                texts::APPLY_CORRECTED[lang].clone_into(&mut head.text);
             }
             let warning = subject(head).filter(|_| is_applied).and_then(|id| review.fixable(id));
             if let Some(warning) = warning {

@@ -19,6 +19,7 @@ impl Change {
     /// Returns the name by which the change is known.
     pub fn name(&self) -> &'static str {
         match self.key {
+            "lifecycle" if self.value.at("preStop").is_null() => "postStart",
             "lifecycle" => "preStop",
             "strategy" => "RollingUpdate",
             key => key,

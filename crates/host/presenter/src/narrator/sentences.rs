@@ -248,7 +248,9 @@ fn note(scene: &Scene, is_replayed: bool, lang: Lang) -> String {
         Action::Started(_) => texts::pods_in_all(scene.total),
         // Each repetition has other numbers.
         Action::Scaled { .. } | Action::Endpoints { .. } => texts::first_step_of(scene.total),
-        Action::RulesSynced => texts::on_each_machine(scene.total),
+        // The thread counts only the rewrites that it has caused alone.
+        Action::RulesSynced => texts::ON_EACH_MACHINE.into(),
+        _ if act.is_failure() && act.is_about_pod() => texts::in_all_pods(scene.total),
         _ => texts::in_all(scene.total),
     };
     match scene.total > 1 && !phrases::is_counted(&act.action) && act.failover().is_none() {

@@ -119,6 +119,9 @@ pub(super) fn blocks(
         .notes
         .extend(withholds_remedies.then(|| ctx.format(texts::first_remedied(REMEDIED_MAX))));
     let requests = failing_requests(ctx);
+    // A failed request names the add-on itself.
+    let addon = starting_addon(ctx).filter(|_| requests.is_none());
+    survey.notes.extend(addon.map(|it| ctx.format(texts::addon_starts(&it))));
     let mut blocks = vec![Block::Headline(state(ctx, &survey, requests.is_some()))];
     let severe = survey.problems.partition_point(|it| it.diagnosis.state != State::NotReady);
     let mut problems: Vec<Block> = survey

@@ -66,6 +66,8 @@ fn users_reach_a_bare_pod_at_the_port_that_its_script_opens() {
     assert!(start.contains("--port=8081"), "{start}");
     page.run_for(&start, 10);
     assert!(page.traffic.requests.answered > 0 && page.traffic.requests.failed == 0);
+    page.run_for("kubectl logs web --tail=1", 1);
+    assert!(page.output.concat().contains("] \"GET / HTTP/1.1\" 200 -"));
 }
 
 #[test]
@@ -87,4 +89,28 @@ fn a_volume_over_the_pages_of_nginx_is_named_and_a_hook_fills_it() {
     page.perform(Intent::ReplayWithFix(vec![FileView { name: "app.yaml".into(), text }]));
     let (before, after) = page.traffic.replayed.take().unwrap();
     assert!(before > 0 && after == 0, "{before} {after}");
+    assert!(details(&mut page).contains("postStart"));
+}
+
+#[test]
+fn details_says_that_a_provided_add_on_still_starts() {
+    let mut page = applied(&pod("labels: {app: web}", "image: nginx", ""));
+    page.run_for("kubectl expose pod web --port=80 --type=LoadBalancer", 5);
+    let (_, provide) = page.problems().remove(0).buttons.remove(0);
+    page.press(&provide);
+    page.play(1);
+    assert!(details(&mut page).contains("is still starting"));
+    page.play(90);
+    assert!(!details(&mut page).contains("is still starting"));
+}
+
+#[test]
+fn a_refusal_asks_only_for_another_apply_once_the_file_is_correct() {
+    let mut page = Page::new();
+    page.apply_text(editing::FILE, &pod("", "image: nginx, port: 80", ""));
+    page.play(5);
+    let review = page.edit(&pod("", "image: nginx", ""));
+    let panel = orrery_ui_model::problems::join(page.application(), &review, false, Lang::En);
+    assert!(panel.problems().all(|it| it.text.ends_with("Apply it again.")), "{panel:?}");
+    assert_eq!(panel.problems().count(), 1);
 }

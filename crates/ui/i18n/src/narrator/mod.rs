@@ -31,8 +31,9 @@ crate::texts! {
     installed_several(names: &str) = "You installed the add-ons `{names}`.", "애드온 `{names}`{을} 설치했습니다.";
     first_step_of(count: u32) = "That was the first of {count} such steps.",
         "이런 단계 {count}번 중 첫 번째입니다.";
-    on_each_machine(count: u32) = "Each running kube-proxy does so: {count} times in all.",
-        "실행 중인 kube-proxy마다 같은 일을 합니다. 모두 {count}번입니다.";
+    ON_EACH_MACHINE = "So does the kube-proxy of each other node.", "다른 노드의 kube-proxy도 같은 일을 합니다.";
+    in_all_pods(count: u32) = "Counting all pods, that happened {count} times.",
+        "모든 파드를 합하면 같은 일이 {count}번 일어났습니다.";
     in_all(count: u32) = "That happened {count} times in all.", "같은 일이 모두 {count}번 일어났습니다.";
 
     sent(program: &str) = "{program} sent the request to the API server, which stored it in etcd.",
