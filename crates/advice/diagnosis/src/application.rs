@@ -2,7 +2,7 @@
 //!
 //! Invariant: the work is bounded, and a survey that left something out says so.
 
-use orrery_api::types::{Node, Pod};
+use orrery_api::types::Node;
 use orrery_api::{Object, Resource};
 use orrery_cluster::Component;
 use orrery_finding_texts::application as texts;
@@ -14,7 +14,7 @@ use super::applied::{self, Manifests, Refusal};
 use super::lacks::Lacks;
 use super::{
     Context, Diagnosis, ObjectRef, Remedy, State, Topic, callees, is_drill_unsolved, node,
-    unsimulated, workload,
+    push_new, unsimulated, workload,
 };
 
 /// Maximum number of objects of one kind that are searched for the user's own.
@@ -95,12 +95,13 @@ pub fn survey(
         let is_new = ctx.seconds_since(object.meta().creation_timestamp) <= 1;
         let is_early = is_creating && (is_new || is_entry);
         if let Some(found) = found.as_ref().filter(|it| it.topic == Topic::Retry) {
-            survey.note(format!("{}. {}", found.cause, found.fix).trim_end().to_owned());
+            let note = format!("{}. {}", found.cause, found.fix);
+            push_new(&mut survey.notes, note.trim_end().to_owned());
         }
         if let Some(found) = found.filter(|it| is_own(it) && !is_early) {
             survey.add(ctx, object, found);
         }
-        unsimulated::notes(ctx, object).into_iter().for_each(|it| survey.note(it));
+        unsimulated::notes(ctx, object).into_iter().for_each(|it| push_new(&mut survey.notes, it));
     }
     survey.problems.extend(list.map(Problem::general));
     survey.problems.shared_sort_by_key(|it| it.diagnosis.state == State::NotReady);
@@ -160,12 +161,6 @@ impl Problem {
 }
 
 impl Survey {
-    fn note(&mut self, note: String) {
-        if !self.notes.contains(&note) {
-            self.notes.push(note);
-        }
-    }
-
     /// Counts the workloads, and returns the objects to diagnose, each before those that use it.
     fn find_objects<'a>(
         &mut self,
@@ -176,7 +171,7 @@ impl Survey {
         let mut live = Vec::new();
         let mut pods = 0;
         for object in self.own_objects(ctx, &kinds, is_system) {
-            let (ready, desired) = pod_counts(object);
+            let (ready, desired) = workload::pod_counts(object);
             self.workloads.push(ObjectRef::of(object));
             self.ready += ready.min(desired);
             self.desired += desired;
@@ -285,7 +280,7 @@ impl Survey {
 
     /// Adds an object's fault, unless its cause is listed.
     fn add(&mut self, ctx: Context<'_>, object: &Object, diagnosis: Diagnosis) {
-        let origin = diagnosis.origin.as_ref().and_then(|id| stored(ctx, id));
+        let origin = diagnosis.origin.as_ref().and_then(|id| ctx.stored(id));
         let root = ObjectRef::of(ctx.top_owner(origin.unwrap_or(object)));
         let is_same = |known: &Problem| match &known.root {
             Some(other) => *other == root,
@@ -302,25 +297,10 @@ impl Survey {
     }
 }
 
-fn stored<'a>(ctx: Context<'a>, id: &ObjectRef) -> Option<&'a Object> {
-    ctx.get(id.resource, id.key.namespace(), id.key.name())
-}
-
-/// Returns the numbers of a workload's ready and wanted pods.
-pub(crate) fn pod_counts(object: &Object) -> (i64, i64) {
-    if let Some(pod) = object.get::<Pod>() {
-        return (pod.is_ready().into(), (pod.status.phase != "Succeeded").into());
-    }
-    match object.resource() {
-        Resource::JOBS | Resource::CRONJOBS => (0, 0),
-        resource => workload::pod_counts(resource, &object.to_value()),
-    }
-}
-
 /// Returns whether a fault is only a wait for another object. A cycle of waits is a fault.
 fn only_waits(ctx: Context<'_>, fault: &Diagnosis) -> bool {
     let awaited = |fault: &Diagnosis| match fault.remedies.first() {
-        Some((_, Remedy::Examine(id))) => stored(ctx, id),
+        Some((_, Remedy::Examine(id))) => ctx.stored(id),
         _ => None,
     };
     let next = |object: &&Object| awaited(&super::diagnose(ctx, object)?);

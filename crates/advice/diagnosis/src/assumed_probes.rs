@@ -12,9 +12,7 @@ pub fn images(cluster: &Cluster, selects: &dyn Fn(&Object) -> bool) -> Vec<Strin
     let pods = cluster.collection(Resource::PODS).into_iter().flat_map(|all| all.iter());
     for object in pods.filter(|it| it.namespace() != "kube-system" && selects(it)) {
         for image in images_of(cluster, object) {
-            if !images.contains(&image) {
-                images.push(image);
-            }
+            super::push_new(&mut images, image);
         }
     }
     images

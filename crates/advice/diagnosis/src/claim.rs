@@ -72,7 +72,7 @@ pub(crate) fn diagnose(ctx: Context<'_>, claim: &Object) -> Option<Diagnosis> {
 fn with_volumes(ctx: Context<'_>, claim: &Object, found: Diagnosis) -> Diagnosis {
     let owner = user(ctx, claim).map(|pod| ctx.top_owner(pod));
     let set = owner.filter(|it| it.resource() == Resource::STATEFULSETS);
-    let replicas = set.map_or(0, |it| super::application::pod_counts(it).1.min(REPLICAS_MAX));
+    let replicas = set.map_or(0, |it| super::workload::pod_counts(it).1.min(REPLICAS_MAX));
     let mut names = vec![claim.name().to_owned()];
     if let Some((stem, ordinal)) = claim.name().rsplit_once('-') {
         let next = ordinal.parse::<i64>().map_or(replicas, |it| it.saturating_add(1));

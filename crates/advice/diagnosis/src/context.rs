@@ -13,7 +13,7 @@ use orrery_scheduler::{self as scheduler, explain::Decision};
 use orrery_sim::SharedSort;
 
 use super::texts::Fault;
-use super::{Diagnosis, Remedy, resource_of};
+use super::{Diagnosis, ObjectRef, Remedy, resource_of};
 
 /// Number of leading characters that a generated name is sure to keep of its owner's name.
 const NAME_PREFIX_MAX: usize = 40;
@@ -49,6 +49,10 @@ impl<'a> Context<'a> {
         let namespace = if resource.info().namespaced { namespace } else { "" };
         let key = key_of(resource, &Key::new(namespace, name));
         self.cluster.store()?.keys().get(&key)?.value.object()
+    }
+
+    pub(super) fn stored(self, id: &ObjectRef) -> Option<&'a Object> {
+        self.get(id.resource, id.key.namespace(), id.key.name())
     }
 
     /// Returns the resource of a kind that is built in or that one of the cluster's CRDs defines.
@@ -189,17 +193,8 @@ impl<'a> Context<'a> {
         Diagnosis {
             state: fault.state,
             cause: self.format(fault.cause),
-            effect: String::new(),
-            evidence: String::new(),
-            near_matches: Vec::new(),
             fix: self.format(fault.fix),
-            remedies: Vec::new(),
-            placeholders: Vec::new(),
-            origin: None,
-            is_limit: false,
-            quotes_log: false,
-            lack: None,
-            topic: super::Topic::Other,
+            ..Diagnosis::default()
         }
     }
 

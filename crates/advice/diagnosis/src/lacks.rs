@@ -20,6 +20,7 @@ const NEEDS_MAX: usize = 40;
 const TYPOS_MAX: usize = 3;
 
 /// One thing that the cluster lacks.
+#[derive(Default)]
 pub(crate) struct Need {
     pub label: String,
     /// The command line that adds it.
@@ -39,17 +40,8 @@ pub(crate) struct Need {
 }
 
 impl Need {
-    pub(crate) const fn new(label: String, line: String, faults: Vec<Diagnosis>) -> Self {
-        Self {
-            label,
-            line,
-            examples: &[],
-            is_reference: false,
-            follows_apply: false,
-            patches: Vec::new(),
-            edits: Vec::new(),
-            faults,
-        }
+    pub(crate) fn new(label: String, line: String, faults: Vec<Diagnosis>) -> Self {
+        Self { label, line, faults, ..Self::default() }
     }
 }
 
@@ -187,9 +179,7 @@ pub(crate) fn remedy(needs: &[Need], repeats: &[String], retries: &[String]) -> 
     let patches = needs.iter().flat_map(|it| &it.patches);
     let mut lines: Vec<&str> = Vec::new();
     for line in lines_of(false).chain(retries).chain(repeats).chain(lines_of(true)).chain(patches) {
-        if !lines.contains(&line.as_str()) {
-            lines.push(line);
-        }
+        super::push_new(&mut lines, line.as_str());
     }
     let examples = needs.iter().flat_map(|it| it.examples).copied().collect();
     let edits = needs.iter().flat_map(|it| &it.edits).cloned().collect();

@@ -132,7 +132,7 @@ pub enum Topic {
 }
 
 /// An object's present fault, in the language of its [`Context`].
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub struct Diagnosis {
     pub state: State,
     /// The headline. Names and commands are between backticks.
@@ -260,8 +260,7 @@ pub fn symptom(ctx: Context<'_>, object: &Object) -> Option<String> {
 
 /// Adds the offer to create the objects that `object` refers to and that do not exist.
 pub fn with_placeholders(ctx: Context<'_>, object: &Object, found: Diagnosis) -> Diagnosis {
-    let origin = found.origin.as_ref();
-    let origin = origin.and_then(|id| ctx.get(id.resource, id.key.namespace(), id.key.name()));
+    let origin = found.origin.as_ref().and_then(|id| ctx.stored(id));
     let mut missing = Placeholders::new(ctx, &[]);
     for object in origin.into_iter().chain([object]) {
         missing.add_needs_of(&object.to_value(), object.namespace());
@@ -273,4 +272,11 @@ pub fn with_placeholders(ctx: Context<'_>, object: &Object, found: Diagnosis) ->
 /// Returns the resource for a kind name.
 pub fn resource_of(kind: &str) -> Option<Resource> {
     Resource::all().find(|resource| resource.info().kind == kind)
+}
+
+/// Adds an item to a list that does not have it yet.
+pub fn push_new<T: PartialEq>(list: &mut Vec<T>, item: T) {
+    if !list.contains(&item) {
+        list.push(item);
+    }
 }

@@ -13,8 +13,7 @@ pub(crate) const POLICY: &str = "IfNotPresent";
 
 /// Returns whether a container's node has its image.
 pub(crate) fn is_loaded(ctx: Context<'_>, it: PodContainer<'_>) -> bool {
-    let host = ctx.cluster.topology().host(&it.pod.spec.node_name);
-    let Some(kubelet) = host.and_then(|host| ctx.cluster.kubelet(host)) else { return false };
+    let Some(kubelet) = ctx.kubelet_of(it.pod) else { return false };
     Reference::parse(&it.spec.image).is_ok_and(|it| kubelet.runtime().images.get(&it).is_some())
 }
 

@@ -139,7 +139,7 @@ pub(crate) fn lacks_balancer(ctx: Context<'_>) -> bool {
     ctx.cluster.cloud().is_none() && !has_metallb(ctx)
 }
 
-fn lacks_address(service: &Value) -> bool {
+pub(crate) fn lacks_address(service: &Value) -> bool {
     service.at("spec").at("type").text() == "LoadBalancer"
         && service.at_path(&["status", "loadBalancer", "ingress"]).is_empty()
 }

@@ -150,6 +150,6 @@ fn finding(
 /// Returns the status and message of a node's Ready condition.
 fn ready_condition<'a>(ctx: Context<'a>, name: &str) -> Option<(&'a str, &'a str)> {
     let node = ctx.get(Resource::NODES, "", name)?.get::<Node>()?;
-    let ready = node.status.conditions.iter().find(|it| it.kind == "Ready")?;
+    let ready = node.condition("Ready")?;
     Some((&ready.status, &ready.message))
 }

@@ -225,9 +225,8 @@ fn connection<'a>(probe: &'a Value, field: &str) -> &'a Value {
 /// Diagnoses a probe of a port that the program has bound to the loopback address.
 fn loopback(ctx: Context<'_>, it: PodContainer<'_>, probe: &Value) -> Option<Diagnosis> {
     let port = port_number(it, connection(probe, "port"))?;
-    let host = ctx.cluster.topology().host(&it.pod.spec.node_name)?;
     // Looking for a listener starts the pod's interpreter, so it is done on a copy.
-    let mut kubelet = ctx.cluster.kubelet(host)?.clone();
+    let mut kubelet = ctx.kubelet_of(it.pod)?.clone();
     kubelet
         .is_loopback_only(&it.object.key(), port.try_into().ok()?, ctx.cluster.now())
         .then(|| ctx.diagnosis(texts::loopback(&port.to_string())))

@@ -24,7 +24,7 @@ const USUAL_PORTS: [u16; 11] = [80, 8080, 3000, 5000, 8000, 5678, 9376, 3306, 54
 
 pub(super) fn diagnose(ctx: Context<'_>, object: &Object) -> Option<Diagnosis> {
     let service = object.get::<Service>().filter(|it| it.spec.kind != "ExternalName")?;
-    let found = [backends(ctx, object, service), balancer(ctx, object, service)];
+    let found = [backends(ctx, object, service), balancer(ctx, object)];
     // A load balancer's reported failure comes first, and its mere absence last.
     let has_failed = found[1].as_ref().is_some_and(|it| !it.evidence.is_empty());
     found.into_iter().skip(usize::from(has_failed)).flatten().next()
@@ -255,8 +255,7 @@ fn target_ports(ctx: Context<'_>, ports: &[ServicePort], object: &Object) -> Opt
         return None;
     }
     // Looking for a listener starts the pod's interpreter, so it is done on a copy.
-    let host = ctx.cluster.topology().host(&pod.spec.node_name)?;
-    let mut kubelet = ctx.cluster.kubelet(host)?.clone();
+    let mut kubelet = ctx.kubelet_of(pod)?.clone();
     let key = object.key();
     let now = ctx.cluster.now();
     let is_local = kubelet.is_loopback_only(&key, *first, now);
@@ -287,9 +286,8 @@ pub(super) fn open_port(ctx: Context<'_>, object: &Object) -> Option<u16> {
     candidates.into_iter().chain(USUAL_PORTS).find(is_open)
 }
 
-fn balancer(ctx: Context<'_>, object: &Object, service: &Service) -> Option<Diagnosis> {
-    let has_address = !object.to_value().at_path(&["status", "loadBalancer", "ingress"]).is_empty();
-    if service.spec.kind != "LoadBalancer" || has_address {
+fn balancer(ctx: Context<'_>, object: &Object) -> Option<Diagnosis> {
+    if !super::needs::lacks_address(&object.to_value()) {
         return None;
     }
     let failures = ["SyncLoadBalancerFailed", "AllocationFailed", "LoadBalancerFailed"];

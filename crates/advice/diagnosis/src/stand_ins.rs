@@ -107,15 +107,13 @@ pub(crate) fn program(ctx: Context<'_>, it: PodContainer<'_>, code: i32) -> Opti
     let fault = texts::exit_with_placeholder(it.noun(ctx), &it.spec.name, code, &named);
 
     let owner = ctx.top_owner(it.object);
-    let is_init = it.pod.spec.init_containers.iter().any(|other| other.name == it.spec.name);
     let container = Value::map([
         ("args", Value::Null),
         ("command", Value::Null),
         ("image", missing_images::stand_in("stand-in").into()),
         ("name", it.spec.name.clone().into()),
     ]);
-    let list = if is_init { "initContainers" } else { "containers" };
-    let patch = local_image::patch_flag(owner.resource().info().kind, list, container);
+    let patch = local_image::patch_flag(owner.resource().info().kind, it.list(), container);
     let line = shell::kubectl("patch", owner, &patch);
     Some(ctx.diagnosis(fault).remedy(change_template(
         ctx,

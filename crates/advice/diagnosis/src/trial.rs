@@ -11,7 +11,7 @@ use orrery_lang::{Lang, Message};
 use orrery_sim::{Duration, Time};
 use orrery_terminal::{RunState, ShellAction};
 
-use super::application::{pod_counts, survey};
+use super::application::survey;
 use super::applied::Manifests;
 use super::{Context, Diagnosis, ObjectRef, callees, workload};
 
@@ -167,7 +167,7 @@ impl Trial {
     fn find_broken(&self) -> Vec<ObjectRef> {
         let before = self.context(&self.before);
         let is_ready = |it: &&Object| {
-            let (ready, desired) = pod_counts(it);
+            let (ready, desired) = workload::pod_counts(it);
             desired > 0 && ready >= desired && it.meta().controller().is_none()
         };
         let all = workload::KINDS.iter().flat_map(|kind| before.list(*kind, ""));
@@ -178,7 +178,7 @@ impl Trial {
 }
 
 fn fault_of(ctx: Context<'_>, id: &ObjectRef) -> Option<Diagnosis> {
-    let object = ctx.get(id.resource, id.key.namespace(), id.key.name())?;
+    let object = ctx.stored(id)?;
     let found = workload::scaled_to_zero(ctx, object).or_else(|| super::diagnose(ctx, object));
     let found = found.or_else(|| callees::diagnose(ctx, object));
     found.or_else(|| super::spread::diagnose(ctx, object)).filter(Diagnosis::is_fault)

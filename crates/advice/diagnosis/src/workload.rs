@@ -37,7 +37,7 @@ pub(crate) fn diagnose(ctx: Context<'_>, object: &Object) -> Option<Diagnosis> {
         _ => return None,
     };
     let count = |field: &str| value.at("status").at(field).as_int().unwrap_or(0);
-    let (ready, desired) = pod_counts(object.resource(), &value);
+    let (ready, desired) = pod_counts(object);
     let is_observed = count("observedGeneration") >= object.meta().generation;
     let stalled = || node::control_plane(ctx, Component::ControllerManager);
     let found = found.or_else(|| stalled().filter(|_| !is_observed || ready < desired));
@@ -52,9 +52,14 @@ pub(crate) fn diagnose(ctx: Context<'_>, object: &Object) -> Option<Diagnosis> {
 }
 
 /// Returns the numbers of a workload's ready and wanted pods.
-pub(crate) fn pod_counts(resource: Resource, value: &Value) -> (i64, i64) {
+pub(crate) fn pod_counts(object: &Object) -> (i64, i64) {
+    if let Some(pod) = object.get::<Pod>() {
+        return (pod.is_ready().into(), (pod.status.phase != "Succeeded").into());
+    }
+    let value = object.body_value();
     let count = |field: &str| value.at("status").at(field).as_int().unwrap_or(0);
-    match resource {
+    match object.resource() {
+        Resource::JOBS | Resource::CRONJOBS => (0, 0),
         Resource::DAEMONSETS => (count("numberReady"), count("desiredNumberScheduled")),
         _ => (count("readyReplicas"), value.at("spec").at("replicas").as_int().unwrap_or(1)),
     }

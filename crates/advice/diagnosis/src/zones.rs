@@ -8,7 +8,7 @@ use super::lacks::{Need, pod_spec};
 use super::{Context, Diagnosis, node_labels, shell, texts};
 
 /// The label that names a node's zone.
-pub const ZONE: &str = "topology.kubernetes.io/zone";
+pub const ZONE: &str = orrery_cluster::ZONE_LABEL;
 /// The zones of a manifest that names none.
 const DEFAULT_ZONES: [&str; 3] = ["zone-a", "zone-b", "zone-c"];
 
@@ -56,9 +56,7 @@ pub(crate) fn need(ctx: Context<'_>, documents: &[Value], live: &[&Object]) -> O
     }
     let mut named = Vec::new();
     for zone in documents.iter().flat_map(|it| named_zones(pod_spec(it))) {
-        if !named.contains(&zone) {
-            named.push(zone);
-        }
+        super::push_new(&mut named, zone);
     }
     let mut lines = vec![label_nodes(ctx, &named)?];
     lines.extend(live.iter().filter(|it| prefers(&it.to_value())).map(|it| recreate_pods(it)));

@@ -4,18 +4,12 @@ use std::fmt;
 
 use orrery_lang::{Lang, Message};
 
+pub use orrery_diagnosis::push_new;
 pub use orrery_lang::{Bilingual as Words, in_both as both, in_each};
 
 /// Returns a message in one language, in full.
 pub fn say(lang: Lang, message: impl Into<Message>) -> String {
     message.into().text(lang)
-}
-
-/// Adds an item to a list that does not have it yet.
-pub fn push_new<T: PartialEq>(list: &mut Vec<T>, item: T) {
-    if !list.contains(&item) {
-        list.push(item);
-    }
 }
 
 /// The reason why a stress test cannot run. It displays in English.

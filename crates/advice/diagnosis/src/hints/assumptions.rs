@@ -102,9 +102,9 @@ fn sample_pod<'a>(ctx: Context<'a>, object: &'a Object) -> Option<&'a Object> {
 /// Explains the exit code 0 of a container, if its program was not simulated to its end.
 fn assumed_success(ctx: Context<'_>, object: &Object, container: &Container) -> Option<Message> {
     let cluster = ctx.cluster;
-    let spec = &object.get::<Pod>()?.spec;
-    let behavior = Behavior::of(container, spec, object.meta(), cluster.profiles());
-    let kubelet = cluster.kubelet(cluster.topology().host(&spec.node_name)?)?;
+    let pod = object.get::<Pod>()?;
+    let behavior = Behavior::of(container, &pod.spec, object.meta(), cluster.profiles());
+    let kubelet = ctx.kubelet_of(pod)?;
     let runs = kubelet.containers_called("");
     let own = runs.filter(|(pod, run)| pod.uid() == object.uid() && run.name == container.name);
     let (_, run) = own.max_by_key(|(_, run)| run.attempt)?;

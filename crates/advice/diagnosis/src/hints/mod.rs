@@ -11,7 +11,7 @@ use orrery_api::types::Pod;
 use orrery_api::{Object, Resource, Value, volumes};
 use orrery_cluster::Cluster;
 use orrery_finding_texts::hints as texts;
-use orrery_lang::{Bilingual, Lang, Message};
+use orrery_lang::{Bilingual, Lang, Message, in_both};
 use orrery_terminal::results::Cause;
 use orrery_terminal::{Detour, DetourKind, Hint, Line, Run, ShellView, Stream};
 
@@ -73,18 +73,14 @@ pub enum Role {
     AddsContext(String),
 }
 
-fn both(message: &Message) -> Bilingual {
-    [message.text(Lang::En), message.text(Lang::Ko)]
-}
-
 impl RunHint {
     fn plain(kind: HintKind, text: &Message) -> Self {
-        Self { kind, text: both(text), button: None }
+        Self { kind, text: in_both(text.clone()), button: None }
     }
 
     fn with_button(self, label: &Message, line: String) -> Self {
         let role = if self.kind == HintKind::Slip { Role::Corrects } else { Role::Shows };
-        Self { button: Some(HintButton { label: both(label), line, role }), ..self }
+        Self { button: Some(HintButton { label: in_both(label.clone()), line, role }), ..self }
     }
 
     fn new(text: &Message, label: &Message, line: String) -> Self {
@@ -189,14 +185,9 @@ fn of_line(ctx: Context<'_>, run: &Run, line: &Line) -> Option<RunHint> {
 
 fn of_object(ctx: Context<'_>, object: &Object) -> Option<RunHint> {
     let key = object.key();
-    let is_pending = || {
-        let body = object.body_value();
-        body.at_path(&["spec", "type"]).text() == "LoadBalancer"
-            && body.at_path(&["status", "loadBalancer", "ingress"]).is_empty()
-    };
     match object.resource().info().kind {
         _ if object.meta().is_deleting() => None,
-        "Service" if is_pending() && needs::lacks_balancer(ctx) => {
+        "Service" if needs::lacks_address(&object.body_value()) && needs::lacks_balancer(ctx) => {
             enable(ctx, &texts::NO_BALANCER.into(), &texts::ADD_BALANCER.into(), &["metallb"])
         }
         "Ingress" if ctx.list(Resource::INGRESSCLASSES, "").next().is_none() => {

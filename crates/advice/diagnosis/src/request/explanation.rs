@@ -1,7 +1,7 @@
 //! Words the findings on a failure: its cause, the assumption behind it, and the fix.
 
 use orrery_api::types::{Container, Pod};
-use orrery_api::{Object, Resource, Str, Value};
+use orrery_api::{Codec, Object, Resource, Str, Value};
 use orrery_cluster::CallError;
 use orrery_cluster::steady::{Cause, Symptom};
 use orrery_finding_texts::diagnosis::request as texts;
@@ -145,16 +145,15 @@ fn cause(findings: &Findings, lang: Lang) -> Option<String> {
     Some(message.brief(lang))
 }
 
-/// Returns the pod of a failure, and its container that serves the port.
-fn server(findings: &Findings) -> Option<(&Pod, &Container)> {
+/// Returns the container that serves the port of a failure, and its behavior.
+fn server(findings: &Findings) -> Option<(&Container, Behavior)> {
     let pod = findings.pod.as_ref()?.get::<Pod>()?;
     let port = findings.failure.backend.as_ref()?.port;
     let meta = findings.pod.as_ref()?.meta();
-    let serves = |container: &&Container| {
-        let behavior = Behavior::of(container, &pod.spec, meta, findings.cluster.profiles());
-        behavior.ports().iter().any(|(open, _)| *open == port)
-    };
-    Some((pod, pod.spec.containers.iter().find(serves).or(pod.spec.containers.first())?))
+    let behavior = |it: &Container| Behavior::of(it, &pod.spec, meta, findings.cluster.profiles());
+    let serves = |it: &&Container| behavior(it).ports().iter().any(|(open, _)| *open == port);
+    let container = pod.spec.containers.iter().find(serves).or(pod.spec.containers.first())?;
+    Some((container, behavior(container)))
 }
 
 /// Returns what is assumed of the application, if the failure depends on that.
@@ -174,9 +173,7 @@ fn assumption(findings: &Findings) -> Option<Bilingual> {
         Cause::PortClosed => (&["ports"], None),
         _ => return None,
     };
-    let (pod, container) = server(findings)?;
-    let meta = findings.pod.as_ref()?.meta();
-    let behavior = Behavior::of(container, &pod.spec, meta, findings.cluster.profiles());
+    let (container, behavior) = server(findings)?;
     let mut annotations = Vec::new();
     let mut profile = None;
     for fact in keys.iter().filter_map(|key| behavior.stated(key)) {
@@ -198,17 +195,12 @@ fn assumption(findings: &Findings) -> Option<Bilingual> {
 /// Returns the fix, and the change that makes it if one does.
 fn fix(findings: &Findings, workload: Option<&Object>) -> (Texts, Option<(Change, Texts)>) {
     let failure = &findings.failure;
-    let server = server(findings);
+    let server = server(findings).map(|(container, _)| container);
     let change = |container: Option<Str>, (key, value): (&'static str, Value), label: Texts| {
         Some((Change { workload: workload?.clone(), container, key, value }, label))
     };
-    let container = server.map(|(_, container)| container.name.clone());
-    let own = |path: &[&str]| {
-        let value = findings.pod.as_ref()?.to_value();
-        let containers = value.at_path(&["spec", "containers"]).items().iter();
-        let mut own = containers.filter(|it| it.at("name").as_str() == container.as_deref());
-        Some(own.next()?.at_path(path).clone()).filter(|it| !it.is_null())
-    };
+    let container = server.map(|it| it.name.clone());
+    let own = |path: &[&str]| Some(server?.dump().at_path(path).clone()).filter(|it| !it.is_null());
     let is_deleted = findings.deleted_at().is_some();
     let sleep = sleep(findings).filter(|_| own(&["lifecycle", "preStop"]).is_none());
     let is_unannounced = matches!(failure.error, Some(CallError::Unannounced(..)));
@@ -270,7 +262,7 @@ fn fix(findings: &Findings, workload: Option<&Object>) -> (Texts, Option<(Change
 
 /// Returns whether nginx has refused a request while a volume covers its pages.
 fn has_empty_root(findings: &Findings) -> bool {
-    let Some((_, container)) = server(findings) else { return false };
+    let Some((container, _)) = server(findings) else { return false };
     let covers = |path: &str| path.trim_end_matches('/') == NGINX_ROOT;
     findings.failure.root_span().symptom == Some(Symptom::Status(403))
         && orrery_images::Image::find(&container.image).is_some_and(|it| it.like() == "nginx")
@@ -324,8 +316,7 @@ fn probe(findings: &Findings, container: &Value) -> Value {
     let outer = find(service.at("spec"), "port", hop.port);
     let inner = find(container, "containerPort", port);
     let names = [&inner, &outer].map(|it| it.at("name").text());
-    let known = server(findings).zip(findings.pod.as_ref()).and_then(|((pod, server), object)| {
-        let behavior = Behavior::of(server, &pod.spec, object.meta(), findings.cluster.profiles());
+    let known = server(findings).and_then(|(_, behavior)| {
         let is_known = !behavior.is_assumed() || behavior.stated("ports").is_some();
         behavior.ports().into_iter().find(|it| is_known && it.0 == port && it.1 != Protocol::Any)
     });

@@ -80,11 +80,9 @@ fn stop_crashing(root: &RootCause) -> Option<String> {
         return Some(of_pod);
     }
     let mut patch = Value::Null;
+    let annotations = patch.entry_path(&["spec", "template", "metadata", "annotations"]);
     for name in names {
-        *patch.entry(name) = Value::Null;
-    }
-    for key in ["annotations", "metadata", "template", "spec"] {
-        patch = Value::map([(key, patch)]);
+        *annotations.entry(name) = Value::Null;
     }
     let flags = format!("--type=merge -p {}", shell::word(&patch.to_json()));
     Some(format!("{of_pod}; {}", shell::kubectl("patch", template.workload, &flags)))

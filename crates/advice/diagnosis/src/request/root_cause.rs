@@ -90,7 +90,7 @@ impl RootCause {
             .filter(|_| has_lost_pod && behind.iter().all(|it| it.replicas() == Some(0)));
         let [english, korean] = in_each(|lang| diagnose(findings, scaled_down, lang));
         let origin = english.as_ref().and_then(|it| it.origin.as_ref());
-        let origin = origin.and_then(|it| ctx.get(it.resource, it.key.namespace(), it.key.name()));
+        let origin = origin.and_then(|it| ctx.stored(it));
         let faulty_pod = origin.filter(|it| it.resource() == Resource::PODS);
         let pod = faulty_pod.or(findings.pod.as_ref());
         let largest = behind.iter().max_by_key(|it| it.replicas()).map(|it| it.workload);

@@ -26,8 +26,9 @@ pub use service::*;
 pub use workload::*;
 
 /// The state in which a fault leaves its object. The last two end without the user's help.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum State {
+    #[default]
     Failed,
     NotReady,
     Unknown,
