@@ -44,11 +44,16 @@ pub struct Fix {
 impl Finding {
     /// Creates an error. The list of rules fills in `rule`.
     pub(crate) fn new(object: &Manifest, field: &str, headline: Message) -> Self {
+        Self { object: object.index, ..Self::at(field, headline) }
+    }
+
+    /// Creates an error in the first object, without the name of a rule.
+    pub fn at(field: &str, headline: Message) -> Self {
         Self {
             rule: "",
             severity: Severity::Error,
             is_assumed: false,
-            object: object.index,
+            object: 0,
             field: Path::parse(field),
             headline,
             detail: None,

@@ -58,10 +58,8 @@ impl Item {
 
     /// Creates an object that the input lacks, with `fields` beside its metadata.
     pub fn new(resource: Resource, key: &Key, mut fields: Value) -> Self {
-        let info = resource.info();
-        let slash = if info.group.is_empty() { "" } else { "/" };
-        *fields.entry("apiVersion") = format!("{}{slash}{}", info.group, info.version).into();
-        *fields.entry("kind") = info.kind.into();
+        *fields.entry("apiVersion") = resource.api_version().into();
+        *fields.entry("kind") = resource.info().kind.into();
         *fields.entry_path(&["metadata", "name"]) = key.name().into();
         if !key.namespace().is_empty() {
             *fields.entry_path(&["metadata", "namespace"]) = key.namespace().into();
@@ -214,6 +212,12 @@ pub(super) fn containers_mut(pod: &mut Value) -> impl Iterator<Item = &mut Value
         matches!(field.as_str(), "containers" | "initContainers") && !list.items().is_empty()
     });
     lists.flat_map(|(_, list)| list.make_list())
+}
+
+/// Returns a container's command, followed by its arguments.
+pub(super) fn command_words(container: &Value) -> Vec<&str> {
+    let all = container.at("command").items().iter().chain(container.at("args").items());
+    all.map(Value::text).collect()
 }
 
 /// Returns the class that an Ingress names, in its field or in the older annotation.

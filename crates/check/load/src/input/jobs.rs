@@ -5,6 +5,7 @@
 use std::cmp::Reverse;
 
 use super::assumed::is_endless;
+use super::item::command_words;
 use super::{Input, Item, is_certain};
 use orrery_api::{Resource, Value};
 use orrery_finding_texts::stress::supply as texts;
@@ -34,18 +35,13 @@ fn runs_in_release(item: &Item) -> bool {
         && item.hook().is_none_or(|it| it.before_release || it.after_release)
 }
 
-fn words(container: &Value) -> Vec<&str> {
-    let all = container.at("command").items().iter().chain(container.at("args").items());
-    all.map(Value::text).collect()
-}
-
 /// Returns whether a container runs a program that is known to run until it is stopped.
 fn is_daemon(container: &Value, behavior: &Behavior) -> bool {
     // Arguments can make a server do something else, as in `nginx -t`. A proxy needs them.
     let runs_as_server = match container.at("command").items().first() {
         _ if behavior.stated(Property::NeverExits.key()).is_some() => true,
         Some(program) => program.text().ends_with("proxy"),
-        None => words(container).is_empty() || behavior.has(Property::Forwards).is_some(),
+        None => command_words(container).is_empty() || behavior.has(Property::Forwards).is_some(),
     };
     runs_as_server && is_certain(behavior, Property::NeverExits)
 }
@@ -107,7 +103,7 @@ impl Input {
         let mut sidecars = workloads.flat_map(|it| it.containers().iter().skip(1));
         let fields = ["name", "image", "command", "args", "env", "envFrom"];
         // A script may wait for a file that only the Job writes.
-        words(container).iter().all(|it| !it.ends_with("sh"))
+        command_words(container).iter().all(|it| !it.ends_with("sh"))
             && sidecars.any(|other| fields.iter().all(|it| other.at(it) == container.at(it)))
     }
 }

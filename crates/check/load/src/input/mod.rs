@@ -56,7 +56,6 @@ pub use links::{Links, ObjectId};
 pub use notes::Notes;
 pub use origin::Line;
 pub use profiles::is_certain;
-pub use references::Host;
 pub use relations::Route;
 pub use secrets::{Placeholders, scan};
 pub use storage::DEFAULT_CLASS;

@@ -1,6 +1,7 @@
 //! What a report lists beside its result: what the test added, and what it does not cover.
 
 use crate::words::{Words, both, push_new, say};
+use orrery_finding_texts::stress::some_of;
 use orrery_lang::{Lang, Message};
 
 /// The most names that one note shows.
@@ -121,9 +122,8 @@ impl Notes {
 
     pub fn not_covered(&self, lang: Lang) -> Vec<String> {
         let by_kind = self.by_kind.iter().map(|KindNote { note, kind, names }| {
-            let (shown, rest) = names.split_at(names.len().min(NAMES_MAX));
-            let more = if rest.is_empty() { String::new() } else { format!(" (+{})", rest.len()) };
-            say(lang, note(&format!("{kind} {}{more}", shown.join(", "))))
+            let names: Vec<&str> = names.iter().map(String::as_str).collect();
+            say(lang, note(&format!("{kind} {}", some_of(&names, NAMES_MAX))))
         });
         by_kind.chain(self.not_covered.iter().map(|it| lang.pick(it).clone())).collect()
     }

@@ -74,8 +74,7 @@ pub(super) fn without_dependencies(profiles: &Profiles) -> Result<Profiles, Erro
 
 /// Notes each profile that matches no image, as one with a misspelled name does.
 pub(super) fn note_unused(items: &[Item], profiles: &Profiles, notes: &mut Notes) {
-    let templates = items.iter().map(|it| it.value.at_path(user_file::template_path(it.kind())));
-    let all = templates.flat_map(|it| containers(it.at("spec")));
+    let all = items.iter().flat_map(|it| containers(it.pod_spec()));
     let used: Vec<&str> = all.flat_map(|it| profiles.files_for(it.at("image").text())).collect();
     for (name, _) in profiles.files().filter(|(name, _)| !used.contains(name)) {
         notes.leave_out(texts::profile_unused(name));

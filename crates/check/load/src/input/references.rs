@@ -6,11 +6,11 @@ use orrery_app::references::Reference;
 use orrery_rules::near_miss::is_near;
 use orrery_rules::references::{makes_secret, required};
 
-/// What a host name leads to. An index is that of a Service among the items.
+/// What a host name leads to.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Host {
-    Inside(usize),
-    NearMiss(usize),
+pub(super) enum Host {
+    Inside,
+    NearMiss,
     /// Something that the input does not run.
     Outside,
 }
@@ -35,9 +35,7 @@ impl Input {
     /// Returns the object that an item refers to by a name.
     pub(super) fn referred(&self, from: &Item, resource: Resource, name: &str) -> Option<&Item> {
         let namespace = if resource.info().namespaced { from.namespace() } else { "" };
-        self.items
-            .iter()
-            .find(|it| it.resource == resource && it.id() == (resource, namespace, name))
+        self.all_of(resource).find(|it| it.namespace() == namespace && it.name() == name)
     }
 
     /// Returns whether a custom resource, such as a SealedSecret or a Certificate, makes a Secret.
@@ -45,21 +43,20 @@ impl Input {
         self.custom.iter().any(|it| it.namespace() == namespace && makes_secret(&it.value, name))
     }
 
-    /// Returns what a host name leads to, for a pod in `namespace`.
-    pub(crate) fn find_host(&self, namespace: &str, host: &str) -> Host {
+    /// Returns what a host name leads to, for the pods of an item.
+    pub(super) fn find_host(&self, from: &Item, host: &str) -> Host {
+        let namespace = from.namespace();
         let short = host.trim_end_matches('.').trim_end_matches(".cluster.local");
         let labels: Vec<&str> = short.trim_end_matches(".svc").split('.').collect();
-        let services =
-            || self.items.iter().enumerate().filter(|(_, it)| it.resource == Resource::SERVICES);
         // The name of a pod may precede that of its Service.
-        let is_called = |it: &Item| {
+        let is_called = |it: &&Item| {
             [&labels[..], &labels[1..]].iter().any(|labels| {
                 *labels == [it.name(), it.namespace()]
                     || *labels == [it.name()] && it.namespace() == namespace
             })
         };
-        if let Some((at, service)) = services().find(|(_, it)| is_called(it)) {
-            return if service.targets.is_empty() { Host::Outside } else { Host::Inside(at) };
+        if let Some(service) = self.all_of(Resource::SERVICES).find(is_called) {
+            return if service.targets.is_empty() { Host::Outside } else { Host::Inside };
         }
         let is_namespace = |name: &str| {
             short.ends_with(".svc")
@@ -72,11 +69,13 @@ impl Input {
             _ => return Host::Outside,
         };
         let name = labels[0];
-        let is_meant = |it: &Item| {
+        let is_meant = |it: &&Item| {
             let is_workload = || it.targets.iter().any(|it| it.key.name() == name);
             it.name() == name
                 || it.namespace() == wanted && (is_near(name, it.name()) || is_workload())
         };
-        services().find(|(_, it)| is_meant(it)).map_or(Host::Outside, |(at, _)| Host::NearMiss(at))
+        let meant = self.all_of(Resource::SERVICES).find(is_meant);
+        // A pod does not wait for itself.
+        if meant.is_some_and(|it| !it.targets(from)) { Host::NearMiss } else { Host::Outside }
     }
 }

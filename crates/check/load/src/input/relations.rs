@@ -1,7 +1,7 @@
 //! The application's graph: its routes and calls, and the workloads of its Services, budgets and
 //! autoscalers.
 
-use super::item::containers_mut;
+use super::item::{command_words, containers_mut};
 use super::{Custom, Input, Item, Place};
 use orrery_api::{Key, Object, Resource, Value};
 use orrery_app::{Call, Graph, Manifests, ObjectRef, Rule, Sources, Workload};
@@ -62,8 +62,7 @@ fn is_of_gateway_api(object: &Custom) -> bool {
 
 /// Returns the port in an argument such as `--port=5432` or `-instances=db=tcp:5432`.
 fn port_argument(container: &Value) -> Option<u16> {
-    let words = container.at("command").items().iter().chain(container.at("args").items());
-    let line = words.map(Value::text).collect::<Vec<_>>().join(" ");
+    let line = command_words(container).join(" ");
     let (_, rest) =
         ["--port=", "--port ", "?port=", "=tcp:"].iter().find_map(|it| line.split_once(it))?;
     rest.split(|it: char| !it.is_ascii_digit()).next()?.parse().ok().filter(|it| *it > 0)

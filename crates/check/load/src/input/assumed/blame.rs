@@ -3,7 +3,8 @@
 use super::script::{Script, host_of};
 use super::symptoms::{Failure, Symptom};
 use super::{Container, Part};
-use crate::input::Host;
+use crate::input::item::command_words;
+use crate::input::references::Host;
 use crate::input::secrets::MASK;
 use orrery_api::{Resource, Str, Value};
 use orrery_images::assumed::is_addon;
@@ -46,21 +47,15 @@ impl Container<'_> {
         called.chain(script.hosts()).chain(self.upstreams()).collect()
     }
 
-    fn find_host(&self, host: &str) -> Host {
-        match self.input.find_host(self.item.namespace(), host) {
-            // A pod does not wait for itself.
-            Host::NearMiss(at) if self.input.items[at].targets(self.item) => Host::Outside,
-            found => found,
-        }
-    }
-
     pub(super) fn outside_host(&self, script: &Script) -> Option<String> {
-        self.hosts(script).into_iter().find(|it| self.find_host(it) == Host::Outside)
+        let mut hosts = self.hosts(script).into_iter();
+        hosts.find(|it| self.input.find_host(self.item, it) == Host::Outside)
     }
 
     pub(super) fn is_to_blame(&self, failure: &Failure) -> bool {
         let Failure { script, cause, .. } = failure;
-        let hosts: Vec<Host> = self.hosts(script).iter().map(|it| self.find_host(it)).collect();
+        let hosts: Vec<Host> =
+            self.hosts(script).iter().map(|it| self.input.find_host(self.item, it)).collect();
         let is_program = failure.part == Part::Program && failure.symptom != Symptom::Probe;
         let has_met_limit = self.cannot_forward() || failure.has_met_limit;
 
@@ -70,11 +65,7 @@ impl Container<'_> {
             () if failure.part == Part::Program && self.is_told_to_fail() => true,
             () if is_addon(&self.image()) => false,
             () if predates_refusal(self.spec.at("image").text(), cause.as_ref()) => false,
-            () if self.lacks_tool(failure)
-                || hosts.iter().any(|it| matches!(it, Host::NearMiss(_))) =>
-            {
-                true
-            }
+            () if self.lacks_tool(failure) || hosts.contains(&Host::NearMiss) => true,
             () if script.is_trivial() => true,
             () if hosts.contains(&Host::Outside) && !has_bad_config => false,
             // The start is repeated with the workloads that it waits for.
@@ -110,9 +101,8 @@ impl Container<'_> {
 
     /// Returns whether a well-known image runs its own program, whose refusals are the real ones.
     pub(super) fn runs_default_program(&self, script: &Script) -> bool {
-        let first =
-            self.spec.at("command").items().iter().chain(self.spec.at("args").items()).next();
-        self.image().known().is_some_and(|image| match first.map(Value::text) {
+        let first = command_words(self.spec).first().copied();
+        self.image().known().is_some_and(|image| match first {
             None => true,
             Some(_) if script.is_shell() => script.is_empty(),
             Some(first) => {

@@ -8,6 +8,7 @@ use std::net::Ipv4Addr;
 use std::sync::Arc;
 
 use super::Container;
+use crate::input::item::command_words;
 use crate::input::{Input, Item};
 use orrery_api::{HttpResponse, Str, Value};
 use orrery_images::{ContainerConfig, Decline, Disks, PodProcesses, base_name};
@@ -22,7 +23,7 @@ const WORDS_MAX: usize = 200;
 pub(in crate::input) fn is_endless(input: &Input, item: &Item, spec: &Value) -> Option<bool> {
     let container = Container { input, item, spec };
     let script = container.program();
-    if spec.at("command").items().is_empty() && spec.at("args").items().is_empty() {
+    if command_words(spec).is_empty() {
         return Some(false);
     }
     let mounts = spec.at("volumeMounts").items().iter().map(|it| it.at("mountPath").text());
@@ -73,8 +74,7 @@ impl Container<'_> {
             host_ports: Some(Vec::new()),
             ..ContainerConfig::default()
         };
-        let words = self.spec.at("command").items().iter().chain(self.spec.at("args").items());
-        let argv: Vec<Str> = words.map(|it| it.text().into()).collect();
+        let argv: Vec<Str> = command_words(self.spec).into_iter().map(Str::from).collect();
         let mut processes = PodProcesses::default();
         let mut disks = Disks::default();
         processes.begin(0, config, &argv, &orrery_userland::Input::Null, &mut disks).ok()?;

@@ -27,6 +27,7 @@ use orrery_images::{Image, ResolvedImage, listed};
 use orrery_lang::{Message, Texts};
 use orrery_scenario::user_file::template_path;
 use script::Script;
+use symptoms::Seen;
 
 /// The name of the unknown program.
 const PROGRAM: &str = "assumed-to-work";
@@ -106,10 +107,9 @@ impl Input {
     pub fn assuming(&self, driver: &Driver) -> Option<Self> {
         let mut next: Option<Self> = None;
         for (at, item) in self.items.iter().enumerate().filter(|(_, it)| it.is_workload()) {
-            let Some(pod) = symptoms::worst_pod(driver, item) else { continue };
-            for spec in containers(item.pod_spec()) {
-                let container = Container { input: self, item, spec };
-                let failures = symptoms::failures(container, driver, pod).into_iter();
+            for seen in Seen::all(self, item, driver) {
+                let container = seen.container;
+                let failures = seen.failures().into_iter();
                 let mut open = failures.filter(|it| !container.is_assumed(it.part));
                 if let Some(failure) = open.find(|it| !container.is_to_blame(it)) {
                     let assumption = container.assume(failure.part, &failure.script);
@@ -122,13 +122,8 @@ impl Input {
 
     /// Like [`Self::assuming`], for the scripts that fail only after their pods are ready.
     pub fn assuming_later(&self, driver: &Driver) -> Option<Self> {
-        let has_open_script = |item: &&Item| {
-            symptoms::worst_pod(driver, item).is_some_and(|pod| {
-                let mut all =
-                    containers(item.pod_spec()).map(|spec| Container { input: self, item, spec });
-                all.any(|container| symptoms::may_fail_later(container, driver, pod))
-            })
-        };
+        let has_open_script =
+            |item: &&Item| Seen::all(self, item, driver).iter().any(Seen::may_fail_later);
         let workloads = self.items.iter().filter(|it| it.is_workload());
         let watched: Vec<&Item> = workloads.filter(has_open_script).collect();
         watched.first()?;
@@ -146,9 +141,7 @@ impl Input {
 
     /// Returns whether a workload fails in a container for which Orrery has declined a request.
     pub fn was_declined(&self, item: &Item, driver: &Driver) -> bool {
-        let Some(pod) = symptoms::worst_pod(driver, item) else { return false };
-        let mut all = containers(item.pod_spec()).map(|spec| Container { input: self, item, spec });
-        all.any(|container| symptoms::was_declined(container, driver, pod))
+        Seen::all(self, item, driver).iter().any(Seen::was_declined)
     }
 
     /// Assumes that the Jobs succeed, since no start shows whether their commands can be simulated.

@@ -5,9 +5,10 @@ use std::time::Duration;
 use super::script::Script;
 use super::{Container, PROBES, Part};
 use crate::driver::Driver;
-use crate::input::Item;
+use crate::input::{Input, Item};
 use orrery_api::types::Pod;
 use orrery_api::{Object, Resource, Str, Timestamp, Value};
+use orrery_app::references::containers;
 use orrery_diagnosis::failure::{self, ProbeFailure, StartFailure};
 use orrery_diagnosis::shell::{namespace_flag, word};
 use orrery_images::assumed::is_addon;
@@ -108,41 +109,11 @@ pub(super) fn worst_pod<'a>(driver: &'a Driver, workload: &'a Item) -> Option<&'
 }
 
 /// A container in one of the pods of a start.
-struct Seen<'a> {
-    container: Container<'a>,
+pub(super) struct Seen<'a> {
+    pub container: Container<'a>,
     driver: &'a Driver,
     pod: &'a Object,
     status: Value,
-}
-
-pub(super) fn failures(container: Container<'_>, driver: &Driver, pod: &Object) -> Vec<Failure> {
-    let Some(seen) = Seen::new(container, driver, pod) else { return Vec::new() };
-    match seen.post_start() {
-        Some(failure) => vec![failure],
-        None => seen.program().into_iter().chain(seen.later_failures()).collect(),
-    }
-}
-
-/// Returns whether a container still runs commands that Orrery interprets, which can yet fail.
-pub(super) fn may_fail_later(container: Container<'_>, driver: &Driver, pod: &Object) -> bool {
-    let script = container.program();
-    let is_interpreted = !script.is_empty()
-        && !script.is_trivial()
-        && container.is_simulated()
-        && !container.runs_default_program(&script)
-        && !container.is_assumed(Part::Program)
-        && !is_addon(&container.image());
-    is_interpreted
-        && Seen::new(container, driver, pod).is_some_and(|seen| {
-            !seen.status.at("state").at("running").is_null()
-                && seen.log().is_some_and(|log| !log.is_assumed)
-        })
-}
-
-/// Returns whether a container is not ready, and its program has met a limit of the simulation.
-pub(super) fn was_declined(container: Container<'_>, driver: &Driver, pod: &Object) -> bool {
-    let seen = Seen::new(container, driver, pod).filter(|it| !it.is_ready());
-    seen.and_then(|it| it.log()).is_some_and(|log| log.stated.has_declined)
 }
 
 /// Returns whether any container of a pod has restarted.
@@ -161,6 +132,40 @@ impl<'a> Seen<'a> {
         let mut statuses = lists.into_iter().flat_map(|it| value.at("status").at(it).items());
         let status = statuses.find(|it| it.at("name").text() == container.name())?.clone();
         Some(Self { container, driver, pod, status })
+    }
+
+    /// Returns the containers of a workload that have a status in its worst pod.
+    pub(super) fn all(input: &'a Input, item: &'a Item, driver: &'a Driver) -> Vec<Self> {
+        let Some(pod) = worst_pod(driver, item) else { return Vec::new() };
+        let all = containers(item.pod_spec()).map(|spec| Container { input, item, spec });
+        all.filter_map(|container| Self::new(container, driver, pod)).collect()
+    }
+
+    pub(super) fn failures(&self) -> Vec<Failure> {
+        match self.post_start() {
+            Some(failure) => vec![failure],
+            None => self.program().into_iter().chain(self.later_failures()).collect(),
+        }
+    }
+
+    /// Returns whether it still runs commands that Orrery interprets, which can yet fail.
+    pub(super) fn may_fail_later(&self) -> bool {
+        let container = self.container;
+        let script = container.program();
+        let is_interpreted = !script.is_empty()
+            && !script.is_trivial()
+            && container.is_simulated()
+            && !container.runs_default_program(&script)
+            && !container.is_assumed(Part::Program)
+            && !is_addon(&container.image());
+        is_interpreted
+            && !self.status.at("state").at("running").is_null()
+            && self.log().is_some_and(|log| !log.is_assumed)
+    }
+
+    /// Returns whether it is not ready, and its program has met a limit of the simulation.
+    pub(super) fn was_declined(&self) -> bool {
+        !self.is_ready() && self.log().is_some_and(|log| log.stated.has_declined)
     }
 
     fn is_ready(&self) -> bool {

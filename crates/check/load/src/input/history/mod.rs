@@ -9,7 +9,7 @@ mod ports;
 
 use super::{Input, Item, Place, RuleFinding};
 use crate::environment::{self, PRODUCTION};
-use orrery_api::{Key, Path, Resource};
+use orrery_api::{Key, Resource};
 use orrery_app::near_miss::{is_slip, stem};
 use orrery_app::references::Reference;
 use orrery_app::{Breakage, ObjectRef, generated};
@@ -19,19 +19,7 @@ use orrery_lang::Message;
 use orrery_rules::{Finding, Severity};
 
 fn finding(rule: &'static str, severity: Severity, field: &str, headline: Message) -> Finding {
-    let field = Path::parse(field);
-    Finding {
-        rule,
-        severity,
-        object: 0,
-        field,
-        headline,
-        detail: None,
-        meant: None,
-        lack: None,
-        is_assumed: false,
-        fixes: Vec::new(),
-    }
+    Finding { rule, severity, ..Finding::at(field, headline) }
 }
 
 impl Input {

@@ -5,6 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use crate::input::item::command_words;
 use crate::input::{Input, Item};
 use orrery_api::{Resource, Value};
 use orrery_finding_texts::stress::since as texts;
@@ -103,8 +104,7 @@ impl<'a> Program<'a> {
                 config_map(source).map(|it| it.value.at("data").at(source.at("key").text()));
             all.insert(variable.at("name").text(), referred.unwrap_or(variable.at("value")).text());
         }
-        let words = ["command", "args"].iter().flat_map(|it| self.container.at(it).items());
-        let words: Vec<&str> = words.map(Value::text).collect();
+        let words = command_words(self.container);
         for (at, word) in words.iter().enumerate().filter(|(_, it)| it.starts_with('-')) {
             let next = words.get(at + 1).copied().unwrap_or_default();
             all.extend([word.split_once('=').unwrap_or((word, next))]);
