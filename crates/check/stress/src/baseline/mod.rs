@@ -9,8 +9,7 @@ mod difference;
 use std::sync::Arc;
 
 use super::cause::Cause;
-use super::change::diff::Diff;
-use super::change::{Pair, Versions};
+use super::change::{Pair, Versions, diff};
 use super::limits::{self, PODS_MAX};
 use super::names::Name;
 use super::table::{Executor, RunTable};
@@ -161,7 +160,7 @@ impl StressTest {
         let new = versions.new.clone();
         let pairs = versions.touched();
         let mut baseline = Baseline::default();
-        for object in Diff::of(&old, &new).objects.iter().map(|it| it.value()) {
+        for object in diff::of(&old, &new).iter().map(|it| it.value()) {
             let name = object.at("metadata").at("name").text();
             baseline.changed.push(format!("{} {name}", object.at("kind").text()));
         }

@@ -30,11 +30,6 @@ pub(crate) struct FieldDiff<'a> {
     pub new: &'a Value,
 }
 
-pub(crate) struct Diff<'a> {
-    /// Those of the new version in its order, and then the removed ones.
-    pub objects: Vec<ObjectDiff<'a>>,
-}
-
 /// Returns the API group, kind, namespace and name of an object.
 pub(crate) fn id(object: &Value) -> [&str; 4] {
     let group = object.at("apiVersion").text().rsplit_once('/').map_or("", |it| it.0);
@@ -49,25 +44,24 @@ pub(crate) fn objects(input: &Input) -> impl Iterator<Item = Object<'_>> {
     items.chain(input.custom.iter().map(|it| Object { place: &it.place, value: &it.value }))
 }
 
-impl<'a> Diff<'a> {
-    /// Compares two versions, of which the new one was loaded with the old one's placeholders.
-    pub(crate) fn of(old: &'a Input, new: &'a Input) -> Self {
-        // Custom resources can share a name.
-        let mut left: BTreeMap<_, Vec<Object<'a>>> = BTreeMap::new();
-        objects(old).for_each(|it| left.entry(id(it.value)).or_default().insert(0, it));
-        let mut all = Vec::new();
-        for new in objects(new) {
-            let old = left.get_mut(&id(new.value)).and_then(Vec::pop);
-            let fields = old.map(|it| fields(it.value, new.value)).unwrap_or_default();
-            if old.is_none() || !fields.is_empty() {
-                all.push(ObjectDiff { old, new: Some(new), fields });
-            }
+/// Compares two versions, of which the new one was loaded with the old one's placeholders. The
+/// objects of the new version come in its order, and then the removed ones.
+pub(crate) fn of<'a>(old: &'a Input, new: &'a Input) -> Vec<ObjectDiff<'a>> {
+    // Custom resources can share a name.
+    let mut left: BTreeMap<_, Vec<Object<'a>>> = BTreeMap::new();
+    objects(old).for_each(|it| left.entry(id(it.value)).or_default().insert(0, it));
+    let mut all = Vec::new();
+    for new in objects(new) {
+        let old = left.get_mut(&id(new.value)).and_then(Vec::pop);
+        let fields = old.map(|it| fields(it.value, new.value)).unwrap_or_default();
+        if old.is_none() || !fields.is_empty() {
+            all.push(ObjectDiff { old, new: Some(new), fields });
         }
-        for old in left.into_values().flatten() {
-            all.push(ObjectDiff { old: Some(old), new: None, fields: Vec::new() });
-        }
-        Self { objects: all }
     }
+    for old in left.into_values().flatten() {
+        all.push(ObjectDiff { old: Some(old), new: None, fields: Vec::new() });
+    }
+    all
 }
 
 impl<'a> ObjectDiff<'a> {

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use super::Versions;
-use super::diff::{self, Diff};
+use super::diff;
 use super::pairs::{self, Pair, services_of};
 use super::versions::written;
 use crate::group::is_used_by;
@@ -140,8 +140,8 @@ impl Versions {
         if !self.old.profiles.files().eq(self.new.profiles.files()) {
             return all();
         }
-        let diff = Diff::of(&self.old, &self.new);
-        let changed = diff.objects.iter().map(|it| it.value()).chain(self.changed_storage());
+        let diff = diff::of(&self.old, &self.new);
+        let changed = diff.iter().map(|it| it.value()).chain(self.changed_storage());
         let changed: BTreeSet<Id<'_>> = changed.map(diff::id).collect();
         if changed.is_empty() {
             return Vec::new();

@@ -1,6 +1,6 @@
 //! The changed custom resources that act on the application in a way that Orrery does not know.
 
-use super::diff::{self, Diff};
+use super::diff;
 use orrery_api::{Resource, Value};
 use orrery_app::{custom_routes, generated};
 use orrery_finding_texts::stress::since as texts;
@@ -63,10 +63,10 @@ fn of_variables(object: &Value, input: &Input) -> Option<Message> {
 /// Returns a sentence for each one that refers to a Service or a workload of the new version.
 pub(crate) fn custom_resources(old: &Input, new: &Input) -> Vec<Message> {
     let mut sentences = Vec::new();
-    let diff = Diff::of(old, new);
-    let edited = diff.objects.iter().filter(|it| it.old.is_some());
+    let diff = diff::of(old, new);
+    let edited = diff.iter().filter(|it| it.old.is_some());
     sentences.extend(edited.filter_map(|it| of_variables(it.value(), new)));
-    for changed in diff.objects.iter().filter(|it| is_unknown(it.value())) {
+    for changed in diff.iter().filter(|it| is_unknown(it.value())) {
         let [_, kind, namespace, name] = diff::id(changed.value());
         let specs = [changed.old, changed.new].map(|it| Some(it?.value.at("spec")));
         let is_target = |item: &&Item| {

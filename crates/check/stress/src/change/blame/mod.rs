@@ -6,7 +6,7 @@
 mod rank;
 mod rendered;
 
-use super::diff::{self, Diff, FieldDiff, Object, ObjectDiff, id};
+use super::diff::{self, FieldDiff, Object, ObjectDiff, id};
 use super::{Change, references};
 use crate::cause::Cause;
 use orrery_api::{Path, Value};
@@ -47,7 +47,7 @@ impl Change {
 }
 
 fn find(old: &Input, new: &Input, clues: &Clues<'_>) -> Option<Blame> {
-    let diff = Diff::of(old, new);
+    let diff = diff::of(old, new);
     let (object, field) = clues.best(&diff, [old, new])?;
     match (object, field) {
         (ObjectDiff { old: Some(from), new: Some(to), .. }, Some(field)) => {
@@ -70,7 +70,7 @@ fn label(object: &Value) -> String {
 /// Points at the new name of an object, or else at what still needs it.
 fn of_removal(
     [old, new]: [&Input; 2],
-    diff: &Diff<'_>,
+    diff: &[ObjectDiff<'_>],
     removed: Object<'_>,
     clues: &Clues<'_>,
 ) -> Blame {
@@ -79,7 +79,7 @@ fn of_removal(
         Some(item) if item.id() == clues.tested.workload().id() => clues.successor,
         _ => item.and_then(|it| references::successor(old, new, it)),
     };
-    let mut added = diff.objects.iter().filter(|it| it.old.is_none()).filter_map(|it| it.new);
+    let mut added = diff.iter().filter(|it| it.old.is_none()).filter_map(|it| it.new);
     if let Some(added) = added.find(|it| successor.is_some_and(|to| id(&to.value) == id(it.value)))
     {
         let fields = diff::fields(removed.value, added.value);

@@ -2,7 +2,7 @@
 
 use crate::cause::Cause;
 use crate::cause::changed_fields::{ChangedField, POD_FAULTS};
-use crate::change::diff::{Diff, FieldDiff, ObjectDiff, id};
+use crate::change::diff::{FieldDiff, ObjectDiff, id};
 use crate::change::live_fields::last_applied;
 use crate::change::references;
 use crate::tested::TestedWorkload;
@@ -45,11 +45,11 @@ type Difference<'d, 'a> = (&'d ObjectDiff<'a>, Option<&'d FieldDiff<'a>>);
 impl Clues<'_> {
     pub(super) fn best<'d, 'a>(
         &self,
-        diff: &'d Diff<'a>,
+        diff: &'d [ObjectDiff<'a>],
         [old, new]: [&Input; 2],
     ) -> Option<Difference<'d, 'a>> {
         let mut all = Vec::new();
-        for object in diff.objects.iter().filter(|it| self.concerns(it)) {
+        for object in diff.iter().filter(|it| self.concerns(it)) {
             let Some((from, to)) = object.old.zip(object.new) else {
                 all.push((object, None));
                 continue;
