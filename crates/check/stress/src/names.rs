@@ -148,12 +148,21 @@ impl Name {
     }
 }
 
-/// Adds its unit to each stable name that several units have, or may have if some were not read.
-pub(crate) fn qualify_stable(names: &mut [Name], is_partial: bool) {
+fn units_by(names: &[Name], key: fn(&Name) -> &String) -> BTreeMap<String, BTreeSet<String>> {
     let mut units: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
-    for name in &*names {
-        units.entry(name.stable.clone()).or_default().insert(name.unit.clone());
+    for name in names {
+        units.entry(key(name).clone()).or_default().insert(name.unit.clone());
     }
+    units
+}
+
+/// Adds its unit to each name that several units have, or may have if some were not read.
+pub(crate) fn qualify(names: &mut [Name], is_partial: bool) {
+    let units = units_by(names, |it| &it.bare);
+    for name in names.iter_mut().filter(|it| is_partial || units[&it.bare].len() > 1) {
+        name.shown = format!("{}@{}", name.shown, name.unit);
+    }
+    let units = units_by(names, |it| &it.stable);
     for name in names.iter_mut().filter(|it| is_partial || units[&it.stable].len() > 1) {
         name.stable = format!("{}@{}", name.stable, name.unit);
     }

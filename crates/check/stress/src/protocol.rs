@@ -4,27 +4,9 @@
 //! an HTTP probe with which the real pod is never ready.
 
 use super::tested::TestedWorkload;
+use super::tested::ports::is_named_by;
 use orrery_api::Value;
-use orrery_images::Protocol as PortProtocol;
-
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Protocol {
-    Http,
-    /// A protocol without HTTP's status codes, such as a database's.
-    NotHttp,
-    /// A plain HTTP request may fail: the port speaks gRPC or TLS, or nothing tells.
-    Uncertain,
-}
-
-impl From<PortProtocol> for Protocol {
-    fn from(protocol: PortProtocol) -> Self {
-        match protocol {
-            PortProtocol::Http => Self::Http,
-            PortProtocol::Tcp => Self::NotHttp,
-            _ => Self::Uncertain,
-        }
-    }
-}
+use orrery_images::Protocol;
 
 /// Returns the numbers of a Service's port, from the container's to the Service's own.
 fn numbers(service: &Value, container: &Value) -> Vec<u16> {
@@ -32,22 +14,17 @@ fn numbers(service: &Value, container: &Value) -> Vec<u16> {
     all.iter().filter_map(|it| it.as_int()?.try_into().ok()).collect()
 }
 
-impl Protocol {
-    /// Reads a Service's port and the container's port behind it, which is null if undeclared.
-    fn of_ports(service: &Value, container: &Value) -> Option<Self> {
-        let names = [container, service].map(|it| it.at("name").text());
-        let numbers = numbers(service, container);
-        PortProtocol::of_port(service.at("appProtocol").text(), &names, &numbers).map(Self::from)
-    }
+/// Reads a Service's port and the container's port behind it, which is null if undeclared.
+fn of_ports(service: &Value, container: &Value) -> Option<Protocol> {
+    let names = [container, service].map(|it| it.at("name").text());
+    let numbers = numbers(service, container);
+    Protocol::of_port(service.at("appProtocol").text(), &names, &numbers)
 }
 
 impl TestedWorkload {
     /// Returns the container's declaration of the port that gets the requests; null if it has none.
     fn container_port(&self) -> &Value {
-        let is_target = |port: &&Value| {
-            self.target_port()
-                .is_some_and(|it| it == port.at("containerPort") || it == port.at("name"))
-        };
+        let is_target = |port: &&Value| self.target_port().is_some_and(|it| is_named_by(port, it));
         self.server().1.at("ports").items().iter().find(is_target).unwrap_or(Value::null())
     }
 
@@ -62,45 +39,43 @@ impl TestedWorkload {
 
     /// Returns the protocol that the server's behavior has for the target of a port. A server that
     /// is configured for another port speaks there what it does on its first.
-    fn listed_protocol(&self, port: &Value) -> Option<PortProtocol> {
+    fn listed_protocol(&self, port: &Value) -> Option<Protocol> {
         let target = *numbers(port, self.container_port()).first()?;
         let ports = self.behavior()?.ports();
         Some(ports.iter().find(|it| it.0 == target).or(ports.first())?.1)
     }
 
     /// Returns the protocol that an annotation or a profile gives to the target of a port.
-    fn stated_protocol(&self, port: &Value) -> Option<PortProtocol> {
+    fn stated_protocol(&self, port: &Value) -> Option<Protocol> {
         self.behavior()?.stated("ports")?;
-        self.listed_protocol(port).filter(|it| *it != PortProtocol::Any)
+        self.listed_protocol(port).filter(|it| *it != Protocol::Any)
     }
 
-    /// Returns the protocol of the port that gets the requests.
+    /// Returns the protocol of the port that gets the requests; `Any` if nothing tells.
     pub(crate) fn protocol(&self) -> Protocol {
         let Some(port) = self.service_port() else {
-            return Protocol::Uncertain;
+            return Protocol::Any;
         };
         if let Some(stated) = self.stated_protocol(port) {
-            return stated.into();
+            return stated;
         }
         let server = self.server().1;
         let has_grpc_probe = ["livenessProbe", "startupProbe", "readinessProbe"]
             .iter()
             .any(|it| !server.at(it).at("grpc").is_null());
-        match Protocol::of_ports(port, self.container_port()) {
+        match of_ports(port, self.container_port()) {
             _ if self.http_probe().is_some() => Protocol::Http,
-            _ if has_grpc_probe => Protocol::Uncertain,
+            _ if has_grpc_probe => Protocol::Grpc,
             Some(protocol) => protocol,
-            None if self.is_well_known() => {
-                self.listed_protocol(port).map_or(Protocol::Uncertain, Protocol::from)
-            }
-            None => Protocol::Uncertain,
+            None if self.is_well_known() => self.listed_protocol(port).unwrap_or(Protocol::Any),
+            None => Protocol::Any,
         }
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use super::Protocol::{self, Http, NotHttp, Uncertain};
+    use orrery_images::Protocol::{Any, Grpc, Http, Https, Tcp};
 
     #[test]
     fn a_port_speaks_http_only_if_its_manifest_says_so() {
@@ -110,16 +85,16 @@ mod tests {
             ("port: 80, targetPort: 3000", "", Some(Http)),
             ("port: 9121, name: redis-metrics", "", Some(Http)),
             ("port: 9092, appProtocol: http", "", Some(Http)),
-            ("port: 5432", "", Some(NotHttp)),
-            ("port: 80, targetPort: http", "name: http, containerPort: 6379", Some(NotHttp)),
-            ("port: 7000, name: tcp-postgresql", "", Some(NotHttp)),
-            ("port: 8080, appProtocol: mqtt", "", Some(NotHttp)),
-            ("port: 8080, appProtocol: acme.io/wire", "", Some(Uncertain)),
-            ("port: 8080, name: grpc", "name: http, containerPort: 8080", Some(Uncertain)),
-            ("port: 443, name: https", "", Some(Uncertain)),
+            ("port: 5432", "", Some(Tcp)),
+            ("port: 80, targetPort: http", "name: http, containerPort: 6379", Some(Tcp)),
+            ("port: 7000, name: tcp-postgresql", "", Some(Tcp)),
+            ("port: 8080, appProtocol: mqtt", "", Some(Tcp)),
+            ("port: 8080, appProtocol: acme.io/wire", "", Some(Any)),
+            ("port: 8080, name: grpc", "name: http, containerPort: 8080", Some(Grpc)),
+            ("port: 443, name: https", "", Some(Https)),
             ("port: 7000", "", None),
         ] {
-            let found = Protocol::of_ports(parse(service).at("port"), parse(container).at("port"));
+            let found = super::of_ports(parse(service).at("port"), parse(container).at("port"));
             assert_eq!(found, expected, "{service}");
         }
     }

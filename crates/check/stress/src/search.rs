@@ -14,8 +14,7 @@ use super::table::{Executor, RunTable};
 use super::testbed::Testbed;
 use super::tested::TestedWorkload;
 use orrery_finding_texts::stress::advice as texts;
-use orrery_lang::Message;
-use orrery_lang::Texts;
+use orrery_lang::{Message, Texts};
 use orrery_load::input::{Input, Notes};
 use orrery_report::{Mark, Source};
 

@@ -8,16 +8,14 @@ use std::sync::OnceLock;
 use super::cause::Cause;
 use super::change::Change;
 use super::observer::Outcome;
-use super::tested::{Start, TestedWorkload};
+use super::tested::{MILD_SEED, Start, TestedWorkload};
 use super::verdict::{self, Impact};
 use super::{release, run};
-use crate::tested::MILD_SEED;
 use orrery_finding_texts::stress as texts;
 use orrery_lang::Texts;
 use orrery_load::driver::Driver;
 use orrery_load::input::Line;
-use orrery_report::Mark;
-use orrery_report::{Disruption, Severity};
+use orrery_report::{Disruption, Mark, Severity};
 use std::borrow::Cow;
 
 /// Calls a job once with each number below the count, on any threads, and returns when all have.

@@ -19,8 +19,12 @@ use orrery_lang::{Message, Texts};
 use orrery_load::input::Item;
 use orrery_report::{Mark, Severity};
 
-/// Explains a cause, given the workload's name and the lag of the nodes.
-type Explanation = fn(&str, &str) -> Message;
+/// Explains a cause, given the workload's name.
+enum Explanation {
+    Plain(fn(&str) -> Message),
+    /// It also takes the lag of the nodes.
+    WithLag(fn(&str, &str) -> Message),
+}
 
 /// An object, and the path of one of its fields.
 pub(crate) type ObjectField<'a> = (&'a Item, String);
@@ -50,8 +54,13 @@ pub(crate) struct Definition {
 }
 
 impl Definition {
+    /// Like [`Self::base`], for an explanation that takes only the workload's name.
+    const fn new(name: &'static str, title: Texts, explain: fn(&str) -> Message) -> Self {
+        Self::base(name, title, Explanation::Plain(explain))
+    }
+
     /// Defines a cause that has the usual severities, points to the workload and proposes nothing.
-    const fn new(name: &'static str, title: Texts, explanation: Explanation) -> Self {
+    const fn base(name: &'static str, title: Texts, explanation: Explanation) -> Self {
         Self {
             name,
             title,
@@ -151,6 +160,9 @@ impl Cause {
 
     /// Explains the cause. `lag` is the longest time that the nodes take to learn of a change.
     pub fn explanation(self, workload: &str, lag: &str) -> Message {
-        (self.definition().explanation)(workload, lag)
+        match self.definition().explanation {
+            Explanation::Plain(explain) => explain(workload),
+            Explanation::WithLag(explain) => explain(workload, lag),
+        }
     }
 }

@@ -19,7 +19,7 @@ pub(super) const APPLY_REFUSED: Definition = Definition {
         "accessModes",
         "roleRef",
     ],
-    ..Definition::new("apply-refused", texts::APPLY_REFUSED, |name, _| texts::apply_refused(name))
+    ..Definition::new("apply-refused", texts::APPLY_REFUSED, texts::apply_refused)
 };
 
 pub(super) const WORKLOAD_REPLACED: Definition = Definition {
@@ -29,21 +29,17 @@ pub(super) const WORKLOAD_REPLACED: Definition = Definition {
         "DaemonSet.Removed",
         "Namespace.Removed",
     ],
-    ..Definition::new("workload-replaced", texts::WORKLOAD_REPLACED, |name, _| {
-        texts::workload_replaced(name)
-    })
+    ..Definition::new("workload-replaced", texts::WORKLOAD_REPLACED, texts::workload_replaced)
 };
 
 pub(super) const SELECTOR_CHANGED: Definition = Definition {
     changed_fields: SELECTORS,
-    ..Definition::new("selector-changed", texts::SELECTOR_CHANGED, |name, _| {
-        texts::selector_changed(name)
-    })
+    ..Definition::new("selector-changed", texts::SELECTOR_CHANGED, texts::selector_changed)
 };
 
 pub(super) const PORT_MOVED: Definition = Definition {
     changed_fields: PORTS,
-    ..Definition::new("port-moved", texts::PORT_MOVED, |name, _| texts::port_moved(name))
+    ..Definition::new("port-moved", texts::PORT_MOVED, texts::port_moved)
 };
 
 pub(super) const ADDRESS_REMOVED: Definition = Definition {
@@ -53,9 +49,7 @@ pub(super) const ADDRESS_REMOVED: Definition = Definition {
         false => change.severity_of(mark).min(Severity::Warning),
     },
     changed_fields: ADDRESSES,
-    ..Definition::new("address-removed", texts::ADDRESS_REMOVED, |name, _| {
-        texts::address_removed(name)
-    })
+    ..Definition::new("address-removed", texts::ADDRESS_REMOVED, texts::address_removed)
 };
 
 pub(super) const DATA_LOST: Definition = Definition {
@@ -71,19 +65,19 @@ pub(super) const DATA_LOST: Definition = Definition {
         "volumes",
         "replicas",
     ],
-    ..Definition::new("data-lost", texts::DATA_LOST, |name, _| texts::data_lost(name))
+    ..Definition::new("data-lost", texts::DATA_LOST, texts::data_lost)
 };
 
 pub(super) const PODS_LOST: Definition = Definition {
     severity_in_change: |_, _| Severity::Warning,
     changed_fields: &[REPLICAS, "HorizontalPodAutoscaler"],
-    ..Definition::new("pods-lost", texts::PODS_LOST, |name, _| texts::pods_lost(name))
+    ..Definition::new("pods-lost", texts::PODS_LOST, texts::pods_lost)
 };
 
 pub(super) const BREAKS_LATER: Definition = Definition {
     severity_in_change: |_, _| Severity::Error,
     changed_fields: POD_FAULTS,
-    ..Definition::new("breaks-later", texts::BREAKS_LATER, |name, _| texts::breaks_later(name))
+    ..Definition::new("breaks-later", texts::BREAKS_LATER, texts::breaks_later)
 };
 
 pub(super) const CHANGE_FAILS: Definition = Definition {
@@ -97,5 +91,5 @@ pub(super) const CHANGE_FAILS: Definition = Definition {
         ENV,
         IMAGE,
     ],
-    ..Definition::new("change-fails", texts::CHANGE_FAILS, |name, _| texts::change_fails(name))
+    ..Definition::new("change-fails", texts::CHANGE_FAILS, texts::change_fails)
 };

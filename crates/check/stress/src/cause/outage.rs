@@ -19,9 +19,7 @@ pub(super) const RECREATED_BY_TOOL: Definition = Definition {
         Some((item, "metadata.annotations".into()))
     },
     advice: |_| Some(advice::UPDATE_IN_PLACE),
-    ..Definition::new("recreated-by-tool", texts::RECREATED_BY_TOOL, |name, _| {
-        texts::recreated_by_tool(name)
-    })
+    ..Definition::new("recreated-by-tool", texts::RECREATED_BY_TOOL, texts::recreated_by_tool)
 };
 
 pub(super) const REPLICAS_RESET: Definition = Definition {
@@ -32,9 +30,7 @@ pub(super) const REPLICAS_RESET: Definition = Definition {
     changed_fields: &[REPLICAS, "HorizontalPodAutoscaler"],
     candidates: |it| vec![it.leave_replicas()],
     advice: |_| Some(advice::KEEP_REPLICAS),
-    ..Definition::new("replicas-reset", texts::REPLICAS_RESET, |name, _| {
-        texts::replicas_reset(name)
-    })
+    ..Definition::new("replicas-reset", texts::REPLICAS_RESET, texts::replicas_reset)
 };
 
 pub(super) const REPLACED_AT_ONCE: Definition = Definition {
@@ -47,9 +43,7 @@ pub(super) const REPLACED_AT_ONCE: Definition = Definition {
         2.. => Some(advice::ONE_AT_A_TIME),
         _ => Some(it.obstacle()?.advice()),
     },
-    ..Definition::new("replaced-at-once", texts::REPLACED_AT_ONCE, |name, _| {
-        texts::replaced_at_once(name)
-    })
+    ..Definition::new("replaced-at-once", texts::REPLACED_AT_ONCE, texts::replaced_at_once)
 };
 
 pub(super) const SINGLE_REPLICA: Definition = Definition {
@@ -59,9 +53,7 @@ pub(super) const SINGLE_REPLICA: Definition = Definition {
     changed_fields: &[REPLICAS, "HorizontalPodAutoscaler"],
     candidates: |it| vec![it.scale(2)],
     advice: |it| Some(it.obstacle()?.advice()),
-    ..Definition::new("single-replica", texts::SINGLE_REPLICA, |name, _| {
-        texts::single_replica(name)
-    })
+    ..Definition::new("single-replica", texts::SINGLE_REPLICA, texts::single_replica)
 };
 
 pub(super) const NO_MAJORITY: Definition = Definition {
@@ -69,7 +61,7 @@ pub(super) const NO_MAJORITY: Definition = Definition {
     other_field: TestedWorkload::replicas_field,
     changed_fields: &[REPLICAS, "HorizontalPodAutoscaler"],
     advice: |_| Some(advice::THREE_MEMBERS),
-    ..Definition::new("no-majority", texts::NO_MAJORITY, |name, _| texts::no_majority(name))
+    ..Definition::new("no-majority", texts::NO_MAJORITY, texts::no_majority)
 };
 
 pub(super) const NO_SPREAD: Definition = Definition {
@@ -78,7 +70,7 @@ pub(super) const NO_SPREAD: Definition = Definition {
     changed_fields: &[NODE_SELECTOR, "topologySpreadConstraints", "affinity"],
     candidates: |it| vec![it.unpin(), it.spread(false), it.spread(true)],
     advice: |it| it.is_pinned_to_data().then_some(advice::PINNED_DATA),
-    ..Definition::new("no-spread", texts::NO_SPREAD, |name, _| texts::no_spread(name))
+    ..Definition::new("no-spread", texts::NO_SPREAD, texts::no_spread)
 };
 
 pub(super) const NO_BUDGET: Definition = Definition {
@@ -86,7 +78,7 @@ pub(super) const NO_BUDGET: Definition = Definition {
     other_field: TestedWorkload::budget_field,
     changed_fields: &["PodDisruptionBudget", REPLICAS],
     candidates: |it| vec![it.allow_one_eviction()],
-    ..Definition::new("no-budget", texts::NO_BUDGET, |name, _| texts::no_budget(name))
+    ..Definition::new("no-budget", texts::NO_BUDGET, texts::no_budget)
 };
 
 pub(super) const OVERLOAD: Definition = Definition {
@@ -96,7 +88,7 @@ pub(super) const OVERLOAD: Definition = Definition {
     changed_fields: &["resources", REPLICAS],
     candidates: |it| vec![it.scale(it.replicas() * 2), it.scale(it.replicas() * 4)],
     advice: |_| Some(advice::MORE_CPU),
-    ..Definition::new("overload", texts::OVERLOAD, |name, _| texts::overload(name))
+    ..Definition::new("overload", texts::OVERLOAD, texts::overload)
 };
 
 pub(super) const RESTARTS: Definition = Definition {
@@ -107,5 +99,5 @@ pub(super) const RESTARTS: Definition = Definition {
     field: |it| it.in_server("livenessProbe"),
     changed_fields: &["livenessProbe", "startupProbe", "limits.memory"],
     candidates: |it| vec![it.probe_startup(Aim::Improve)],
-    ..Definition::new("restarts", texts::RESTARTS, |name, _| texts::restarts(name))
+    ..Definition::new("restarts", texts::RESTARTS, texts::restarts)
 };

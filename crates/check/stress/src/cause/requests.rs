@@ -1,13 +1,13 @@
 //! The causes for which a request goes to a pod that cannot answer it.
 
-use super::Definition;
+use super::{Definition, Explanation};
 use crate::proposal::in_container;
-use crate::protocol::Protocol;
 use crate::release;
 use crate::tested::TestedWorkload;
 use crate::verdict::Impact;
 use orrery_api::Resource;
 use orrery_finding_texts::stress::{self as texts, advice};
+use orrery_images::Protocol;
 use orrery_lang::Texts;
 
 pub(super) const NO_PROBE: Definition = Definition {
@@ -18,7 +18,7 @@ pub(super) const NO_PROBE: Definition = Definition {
     advice: |it| {
         Some(if it.overlaps_on_disk() { advice::RECREATE_FIRST } else { choose_probe(it) })
     },
-    ..Definition::new("no-readiness-probe", texts::NO_PROBE, |name, _| texts::no_probe(name))
+    ..Definition::new("no-readiness-probe", texts::NO_PROBE, texts::no_probe)
 };
 
 pub(super) const SHALLOW_PROBE: Definition = Definition {
@@ -28,7 +28,7 @@ pub(super) const SHALLOW_PROBE: Definition = Definition {
     // A broken app passes a TCP probe too.
     candidates: |it| vec![it.probe(false)],
     advice: improve_probe,
-    ..Definition::new("shallow-probe", texts::SHALLOW_PROBE, |name, _| texts::shallow_probe(name))
+    ..Definition::new("shallow-probe", texts::SHALLOW_PROBE, texts::shallow_probe)
 };
 
 pub(super) const READY_TOO_EARLY: Definition = Definition {
@@ -37,17 +37,13 @@ pub(super) const READY_TOO_EARLY: Definition = Definition {
     changed_fields: &["readinessProbe", "startupProbe"],
     candidates: |it| vec![it.probe(true)],
     advice: improve_probe,
-    ..Definition::new("ready-too-early", texts::READY_TOO_EARLY, |name, _| {
-        texts::ready_too_early(name)
-    })
+    ..Definition::new("ready-too-early", texts::READY_TOO_EARLY, texts::ready_too_early)
 };
 
 pub(super) const UNREADY_PUBLISHED: Definition = Definition {
     other_field: |it| Some((it.service()?, "spec.publishNotReadyAddresses".into())),
     candidates: |it| vec![it.publish_ready_only()],
-    ..Definition::new("unready-published", texts::UNREADY_PUBLISHED, |name, _| {
-        texts::unready_published(name)
-    })
+    ..Definition::new("unready-published", texts::UNREADY_PUBLISHED, texts::unready_published)
 };
 
 pub(super) const JOB_BEHIND_SERVICE: Definition = Definition {
@@ -57,9 +53,7 @@ pub(super) const JOB_BEHIND_SERVICE: Definition = Definition {
         Some((job, format!("{}metadata.labels", job.template_field())))
     },
     advice: |_| Some(advice::RELABEL_JOB),
-    ..Definition::new("job-behind-service", texts::JOB_BEHIND_SERVICE, |name, _| {
-        texts::job_behind_service(name)
-    })
+    ..Definition::new("job-behind-service", texts::JOB_BEHIND_SERVICE, texts::job_behind_service)
 };
 
 pub(super) const PRE_STOP_FAILS: Definition = Definition {
@@ -68,7 +62,7 @@ pub(super) const PRE_STOP_FAILS: Definition = Definition {
     changed_fields: &["lifecycle", "terminationGracePeriodSeconds"],
     candidates: |it| vec![it.sleep_natively()],
     advice: own_hook,
-    ..Definition::new("prestop-fails", texts::PRESTOP_FAILS, |name, _| texts::prestop_fails(name))
+    ..Definition::new("prestop-fails", texts::PRESTOP_FAILS, texts::prestop_fails)
 };
 
 pub(super) const SIDECAR_STOPS_FIRST: Definition = Definition {
@@ -78,9 +72,7 @@ pub(super) const SIDECAR_STOPS_FIRST: Definition = Definition {
     changed_fields: &["lifecycle", "terminationGracePeriodSeconds"],
     candidates: |it| vec![it.stop_all_later()],
     advice: |_| Some(advice::NATIVE_SIDECAR),
-    ..Definition::new("sidecar-stops-first", texts::SIDECAR_STOPS_FIRST, |name, _| {
-        texts::sidecar_stops_first(name)
-    })
+    ..Definition::new("sidecar-stops-first", texts::SIDECAR_STOPS_FIRST, texts::sidecar_stops_first)
 };
 
 pub(super) const STOPS_EARLY: Definition = Definition {
@@ -104,18 +96,16 @@ pub(super) const STOPS_EARLY: Definition = Definition {
             own_hook(it)
         }
     },
-    ..Definition::new("stops-early", texts::STOPS_EARLY, texts::stops_early)
+    ..Definition::base("stops-early", texts::STOPS_EARLY, Explanation::WithLag(texts::stops_early))
 };
 
 pub(super) const OTHER_WORKLOAD: Definition = Definition {
     severity: Impact::of_dropped_requests,
-    ..Definition::new("other-workload", texts::OTHER_WORKLOAD, |name, _| {
-        texts::other_workload(name)
-    })
+    ..Definition::new("other-workload", texts::OTHER_WORKLOAD, texts::other_workload)
 };
 
 pub(super) const OTHER: Definition =
-    Definition::new("other", texts::OTHER_FAILURE, |name, _| texts::other_failure(name));
+    Definition::new("other", texts::OTHER_FAILURE, texts::other_failure);
 
 fn choose_probe(tested: &TestedWorkload) -> Texts {
     match tested.protocol() {

@@ -14,7 +14,7 @@ pub(super) const BUDGET_BLOCKS: Definition = Definition {
         1 => vec![it.scale(2), it.allow_one_eviction()],
         _ => vec![it.allow_one_eviction()],
     },
-    ..Definition::new("budget-blocks", texts::BUDGET_BLOCKS, |name, _| texts::budget_blocks(name))
+    ..Definition::new("budget-blocks", texts::BUDGET_BLOCKS, texts::budget_blocks)
 };
 
 pub(super) const DRAIN_STUCK: Definition = Definition {
@@ -23,7 +23,7 @@ pub(super) const DRAIN_STUCK: Definition = Definition {
     changed_fields: &[NODE_SELECTOR, "topologySpreadConstraints", "affinity"],
     candidates: |it| vec![it.unpin()],
     advice: |it| it.is_pinned_to_data().then_some(advice::PINNED_DATA),
-    ..Definition::new("drain-stuck", texts::DRAIN_STUCK, |name, _| texts::drain_stuck(name))
+    ..Definition::new("drain-stuck", texts::DRAIN_STUCK, texts::drain_stuck)
 };
 
 pub(super) const ROLLOUT_STUCK: Definition = Definition {
@@ -32,7 +32,7 @@ pub(super) const ROLLOUT_STUCK: Definition = Definition {
     field: |it| it.strategy_field().into(),
     changed_fields: POD_FAULTS,
     candidates: |it| vec![it.recreate(), it.roll(false)],
-    ..Definition::new("rollout-stuck", texts::ROLLOUT_STUCK, |name, _| texts::rollout_stuck(name))
+    ..Definition::new("rollout-stuck", texts::ROLLOUT_STUCK, texts::rollout_stuck)
 };
 
 pub(super) const JOB_STUCK: Definition = Definition {
@@ -46,7 +46,5 @@ pub(super) const JOB_STUCK: Definition = Definition {
         "Secret.data|Secret.stringData|Secret.type",
     ],
     advice: |_| Some(texts::release::LET_JOB_END),
-    ..Definition::new("job-stuck", texts::release::JOB_STUCK, |name, _| {
-        texts::release::job_stuck(name)
-    })
+    ..Definition::new("job-stuck", texts::release::JOB_STUCK, texts::release::job_stuck)
 };

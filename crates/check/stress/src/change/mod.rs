@@ -205,7 +205,9 @@ impl Change {
 
     /// Finds out what each version needs and how requests reach the old one, and notes it.
     pub(crate) fn explore(&mut self, name: &str, notes: &mut Notes) {
-        self.revisions.iter_mut().for_each(Revision::explore);
+        for tested in self.revisions.iter_mut().filter_map(|it| it.tested.as_mut()) {
+            tested.explore();
+        }
         revision::align(&mut self.revisions, Vec::new(), &self.old.testbed);
         live_fields::keep(&mut self.revisions, notes);
         if let Some(explored) = &self.revisions[0].tested {
@@ -269,11 +271,6 @@ impl Change {
             Mark::Down => Severity::Error,
             _ => Severity::Warning,
         }
-    }
-
-    /// Returns whether the old version shows who sends requests to the workload.
-    pub(crate) fn has_known_users(&self) -> bool {
-        request_paths::has_known_users(&self.old)
     }
 
     /// Returns the line of the workload.

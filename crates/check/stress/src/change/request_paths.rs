@@ -12,7 +12,7 @@ use super::touched::callers_of;
 use crate::assumptions::Assumptions;
 use crate::cause::Cause;
 use crate::tested::ports::{self, Demand, Port};
-use crate::tested::{Controller, Rules, TestedWorkload, last_line, master};
+use crate::tested::{Controller, Rules, TestedWorkload, last_line, master, open_policy};
 use orrery_api::{Key, Resource, Value};
 use orrery_cluster::steady::{Failure, Symptom};
 use orrery_diagnosis::shell::{namespace_flag, word};
@@ -45,11 +45,6 @@ pub(super) struct RequestPath {
     is_admitted: bool,
 }
 
-/// Returns whether the input shows who sends requests to a workload.
-pub(super) fn has_known_users(tested: &TestedWorkload) -> bool {
-    ports::of(&tested.input, tested.workload()).iter().any(|it| it.demand <= Demand::Called)
-}
-
 /// Returns the port of a Service with a number.
 pub(super) fn port_of(service: &Item, number: u16) -> Option<&Value> {
     let mut all = service.spec().at("ports").items().iter();
@@ -67,6 +62,11 @@ fn is_routed(revision: &Revision, port: &Port) -> bool {
 }
 
 impl Change {
+    /// Returns whether the old version shows who sends requests to the workload.
+    pub(crate) fn has_known_users(&self) -> bool {
+        ports::of(&self.old.input, self.old.workload()).iter().any(|it| it.demand <= Demand::Called)
+    }
+
     /// Returns the request paths that answer on a cluster with the old version, the users' first.
     pub(super) fn find_request_paths(
         &self,
@@ -207,13 +207,10 @@ impl Change {
     /// Returns whether anybody still sends requests to a port of the old version in a step.
     fn is_needed(&self, port: &Port, is_main: bool, from: &Revision, to: &Revision) -> bool {
         let old = &self.old;
-        let has = |port: &Port| {
-            let service = to.version_of(&old.input.items[port.service]);
-            service.is_some_and(|it| port_of(it, port.number()).is_some())
-        };
         let service = to.version_of(&old.input.items[port.service]);
+        let is_kept = service.is_some_and(|it| port_of(it, port.number()).is_some());
         let leads_elsewhere = service.is_some_and(|it| !it.has_target() || !it.is_callable());
-        if leads_elsewhere || port.is_headless && !has(port) {
+        if leads_elsewhere || port.is_headless && !is_kept {
             return false;
         }
         let is_called = from.input.items.iter().any(|item| {
@@ -223,10 +220,10 @@ impl Change {
         });
         match () {
             () if is_called || is_routed(to, port) => true,
-            () if port.demand == Demand::Exposed && has(port) => true,
+            () if port.demand == Demand::Exposed && is_kept => true,
             // To scale to zero is as deliberate as to remove the Service too.
-            () if to.tested.is_none() => has(port) && to.version_of(old.workload()).is_none(),
-            () if has(port) => true,
+            () if to.tested.is_none() => is_kept && to.version_of(old.workload()).is_none(),
+            () if is_kept => true,
             // Its clients are outside the input, and have had no other address to move to.
             () => {
                 let all = ports::of(&old.input, old.workload());
@@ -290,7 +287,8 @@ impl Change {
         let mut objects = self.objects_of(&request_path.client, 0, driver, assumptions);
         if request_path.is_admitted {
             let workloads = self.revisions.iter().filter_map(Revision::workload);
-            objects.extend(workloads.map(|it| open_policy(it.namespace())));
+            let all_pods = Value::map::<&str, 0>([]);
+            objects.extend(workloads.map(|it| open_policy(it.namespace(), all_pods.clone())));
             objects.dedup();
         }
         match &request_path.client {
@@ -320,12 +318,4 @@ impl Change {
         };
         driver.run(self.old.command(&target, self.old.options.rate, self.times(assumptions)))
     }
-}
-
-/// Returns a policy that admits every client to the pods of a namespace.
-fn open_policy(namespace: &str) -> Value {
-    let any = Value::map::<&str, 0>([]);
-    let spec = Value::map([("podSelector", any.clone()), ("ingress", vec![any].into())]);
-    let key = Key::new(namespace, "stress-test");
-    Item::new(Resource::NETWORKPOLICIES, &key, Value::map([("spec", spec)])).value
 }

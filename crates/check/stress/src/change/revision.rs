@@ -34,12 +34,6 @@ impl Revision {
         Self { input: input.clone(), tested, objects: Vec::new(), sets_last_applied: false }
     }
 
-    pub(super) fn explore(&mut self) {
-        if let Some(tested) = &mut self.tested {
-            tested.explore();
-        }
-    }
-
     pub(super) fn workload(&self) -> Option<&Item> {
         self.tested.as_ref().map(TestedWorkload::workload)
     }

@@ -2,12 +2,12 @@
 
 use super::{Aim, Candidate, Edit, POD};
 use crate::cause::Cause;
-use crate::protocol::Protocol;
 use crate::tested::TestedWorkload;
 use orrery_api::{Key, Resource, Value};
 use orrery_cluster::ZONE_LABEL;
 use orrery_diagnosis::advice::{self, Obstacle};
 use orrery_finding_texts::stress::advice as texts;
+use orrery_images::Protocol;
 use orrery_lang::Texts;
 use orrery_load::input::Item;
 
@@ -38,16 +38,8 @@ impl TestedWorkload {
         let edits = Edit::set(&fault.field, value.clone()).by_key(self.input.written(place));
         let shown = value.as_str().map_or_else(|| value.to_json(), str::to_owned);
         let text = texts::correct(&fault.field, &shown);
-        let place = Some(place.clone());
-        Some(Candidate {
-            text,
-            aim: Aim::Unblock,
-            is_automatic: false,
-            is_advice: false,
-            place,
-            edits,
-            budget: None,
-        })
+        let candidate = Candidate::new(text, self.workload(), edits).aim(Aim::Unblock);
+        Some(Candidate { place: Some(place.clone()), ..candidate })
     }
 
     /// Returns whether the readiness probe does more than connect, which no guess may replace.

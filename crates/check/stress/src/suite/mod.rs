@@ -7,8 +7,6 @@ mod objects;
 mod pairs;
 mod refused;
 
-use std::collections::BTreeMap;
-
 use super::accept::Usage;
 use super::names::{self, Name};
 use super::report::{Joined, Tally};
@@ -72,8 +70,7 @@ impl Suite {
             let reason = suite.not_tested.is_empty().then(|| both(reason));
             return Err(Error::lines(reason.iter().chain(&suite.not_tested).chain(&suite.skipped)));
         }
-        suite.qualify_namesakes();
-        names::qualify_stable(&mut suite.names, suite.is_partial);
+        names::qualify(&mut suite.names, suite.is_partial);
         suite.usage = Usage::new(suite.names.clone());
         suite.choose(&repository.excluded_paths)?;
         Ok(suite)
@@ -252,19 +249,6 @@ impl Suite {
             push_new(&mut self.not_tested, error.0);
             if is_whole {
                 return None;
-            }
-        }
-    }
-
-    /// Adds its unit to each name that several units have, or may have.
-    fn qualify_namesakes(&mut self) {
-        let mut units: BTreeMap<String, Vec<String>> = BTreeMap::new();
-        for name in &self.names {
-            units.entry(name.bare.clone()).or_default().push(name.unit.clone());
-        }
-        for name in &mut self.names {
-            if self.is_partial || units[&name.bare].iter().any(|it| *it != name.unit) {
-                name.shown = format!("{}@{}", name.shown, name.unit);
             }
         }
     }

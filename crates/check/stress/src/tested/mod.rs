@@ -19,11 +19,11 @@ use std::time::Duration;
 
 use super::assumptions::{Assumptions, Times};
 use super::group::{self, Group};
-use super::protocol::Protocol;
 use super::testbed::Testbed;
 use entry::Entry;
 use orrery_api::Value;
 use orrery_finding_texts::stress as texts;
+use orrery_images::Protocol;
 use orrery_images::behavior::Behavior;
 use orrery_images::facts::Property;
 use orrery_lang::Texts;
@@ -38,7 +38,7 @@ pub(crate) use calls::{is_shared, may_be_allowed};
 pub(crate) use entry::{Controller, Rules, STAND_IN, master};
 pub(crate) use fault::Fault;
 pub(crate) use start::{Start, Trouble, last_line, last_words};
-pub(crate) use traffic::LATE_LISTENER;
+pub(crate) use traffic::{LATE_LISTENER, open_policy};
 
 /// The seed with the mildest assumptions, which shows best whether a workload can come up at all.
 pub(crate) const MILD_SEED: u32 = 2;
@@ -268,7 +268,7 @@ impl TestedWorkload {
             _ if is_release && self.workload().stands_for.is_some() => texts::supply::ARGO_RELEASES,
             _ if is_release && is_manual => texts::NO_ROLLOUT,
             Disruption::BrokenRelease if !has_traffic && !notices => texts::NOTHING_NOTICES,
-            Disruption::BrokenRelease if !notices && self.protocol() == Protocol::NotHttp => {
+            Disruption::BrokenRelease if !notices && self.protocol() == Protocol::Tcp => {
                 texts::NO_STATUS
             }
             Disruption::Spike if !has_traffic => texts::NO_REQUESTS,

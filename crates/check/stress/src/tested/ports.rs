@@ -7,13 +7,12 @@ use orrery_api::{Codec, Key, Resource, StrMap, Value};
 use orrery_app::Call;
 use orrery_app::references::containers;
 use orrery_finding_texts::stress::at_rest as texts;
-use orrery_images::Protocol;
-use orrery_images::Reference;
 use orrery_images::conventions::{
     API_NAMES, CLIENT_PORTS, CONTROLLER_NAMES, Convention, INTERNAL_PORTS, MONITORING_PORTS,
     MONITORING_SERVICES, PROXY_NAMES, WEBHOOK_NAMES, WORKER_NAMES,
 };
 use orrery_images::facts::Property;
+use orrery_images::{Protocol, Reference};
 use orrery_load::input::{Input, Item, Notes, Route};
 use orrery_sim::SharedSort;
 
@@ -97,8 +96,14 @@ pub(crate) fn target_of(port: &Value) -> &Value {
     if port.at("targetPort").is_null() { port.at("port") } else { port.at("targetPort") }
 }
 
-fn is_named_by(declared: &Value, target: &Value) -> bool {
+pub(crate) fn is_named_by(declared: &Value, target: &Value) -> bool {
     target == declared.at("containerPort") || target == declared.at("name")
+}
+
+/// Returns whether a declared port is for clients, and none of the Services leads to it.
+fn is_unused<'a>(declared: &Value, services: impl IntoIterator<Item = &'a Item>) -> bool {
+    let mut ports = services.into_iter().flat_map(|it| it.spec().at("ports").items());
+    !is_for_monitoring(declared) && !ports.any(|it| is_named_by(declared, target_of(it)))
 }
 
 fn declared_ports(workload: &Item) -> impl Iterator<Item = &Value> {
@@ -253,12 +258,8 @@ impl Port {
     /// for clients. Its name is then no reason to leave it untested.
     fn misses_server(&self, input: &Input, workload: &Item) -> bool {
         let services = || input.targeting(Resource::SERVICES, workload);
-        let is_unused = |declared: &Value| {
-            let mut ports = services().flat_map(|it| it.spec().at("ports").items());
-            !is_for_monitoring(declared) && !ports.any(|it| is_named_by(declared, target_of(it)))
-        };
         !has_port(workload, target_of(&self.value))
-            && declared_ports(workload).any(is_unused)
+            && declared_ports(workload).any(|it| is_unused(it, services()))
             && !self.has_scraper(input, workload)
     }
 
@@ -370,10 +371,6 @@ impl TestedWorkload {
 
     /// Returns the ports for clients that the pods declare, and that a Service does not use.
     pub(super) fn unused_ports(&self, service: &Item) -> Vec<&Value> {
-        let is_unused = |declared: &&Value| {
-            let mut ports = service.spec().at("ports").items().iter();
-            !is_for_monitoring(declared) && !ports.any(|it| is_named_by(declared, target_of(it)))
-        };
-        declared_ports(self.workload()).filter(is_unused).collect()
+        declared_ports(self.workload()).filter(|it| is_unused(it, [service])).collect()
     }
 }

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use super::ports::{self, Demand, Port};
 use super::start::MARGIN;
-use super::{Fault, Start, TestedWorkload, Trouble, last_line};
+use super::{Fault, Start, TestedWorkload, Trouble, last_line, master};
 use crate::assumptions::Times;
 use crate::cause::Cause;
 use orrery_api::{Key, Resource, Str, Value};
@@ -107,7 +107,9 @@ impl TestedWorkload {
     ) -> Result<Vec<Arc<Failure>>, String> {
         let service = &self.input.items[target.port.service];
         if target.needs_policy {
-            start.driver.apply("stress-policy.yaml", &[open_policy(service)], "")?;
+            let selector = Value::map([("matchLabels", service.spec().at("selector").clone())]);
+            let policy = open_policy(service.namespace(), selector);
+            start.driver.apply("stress-policy.yaml", &[policy], "")?;
         }
         let arguments = start.target.insert(self.arguments(target));
         let line = self.command(arguments, self.options.rate, start.times);
@@ -198,8 +200,7 @@ impl TestedWorkload {
         is_main: bool,
     ) -> (Answer, Start) {
         if ports::is_exposed(&self.input.items[target.port.service]) {
-            let topology = idle.driver.cluster.topology();
-            target.client = Some(topology.name(topology.master(0)).clone());
+            target.client = Some(master(&idle.driver));
         }
         loop {
             let mut start = idle.clone();
@@ -340,12 +341,10 @@ impl TestedWorkload {
     }
 }
 
-/// Returns the policy that lets the test's requests reach the pods of a Service.
-fn open_policy(service: &Item) -> Value {
-    let spec = Value::map([
-        ("podSelector", Value::map([("matchLabels", service.spec().at("selector").clone())])),
-        ("ingress", vec![Value::map::<&str, 0>([])].into()),
-    ]);
-    let key = Key::new(service.namespace(), "stress-test");
+/// Returns a policy that admits every client to the selected pods of a namespace.
+pub(crate) fn open_policy(namespace: &str, selector: Value) -> Value {
+    let any = Value::map::<&str, 0>([]);
+    let spec = Value::map([("podSelector", selector), ("ingress", vec![any].into())]);
+    let key = Key::new(namespace, "stress-test");
     Item::new(Resource::NETWORKPOLICIES, &key, Value::map([("spec", spec)])).value
 }

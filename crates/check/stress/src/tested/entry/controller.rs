@@ -8,8 +8,7 @@ use orrery_api::{Key, Resource, Value};
 use orrery_finding_texts::stress::entry as texts;
 use orrery_lang::Message;
 use orrery_load::driver::Driver;
-use orrery_load::input::ingress_class;
-use orrery_load::input::{Input, Item, Route};
+use orrery_load::input::{Input, Item, Route, ingress_class};
 
 const NGINX_PREFIX: &str = "nginx.ingress.kubernetes.io/";
 /// The annotations that decide how a request is forwarded. Others, such as a login or a rate limit,
