@@ -5,14 +5,14 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use orrery_api::{Key, Object, Resource, Value};
+use orrery_api::{Object, Resource, Status, Value};
 use orrery_bundle::escape;
 use orrery_cluster::{Cluster, Command, Config, Moment, Session};
 use orrery_diagnosis::Context;
 use orrery_diagnosis::applied::apply_line;
 use orrery_lang::Lang;
 use orrery_manifest::to_yaml;
-use orrery_terminal::results::{Effect, Failure};
+use orrery_terminal::results::{Effect, Failure, Write};
 
 /// The longest time that anything is waited for.
 pub const PATIENCE: Duration = Duration::from_secs(600);
@@ -76,12 +76,13 @@ impl Driver {
         self.cluster.terminal().latest().last_run().map_or(&[], |run| run.results.failures())
     }
 
-    /// Returns the objects of a resource that the last command line has not been allowed to write.
-    pub fn refused_writes(&self, resource: Resource) -> impl DoubleEndedIterator<Item = &Key> {
+    /// Returns the writes of the last command line that the server has refused.
+    pub fn refused_writes(&self) -> impl DoubleEndedIterator<Item = (&Write, &Status)> {
         let run = self.cluster.terminal().latest().last_run();
-        let writes = run.into_iter().flat_map(|it| it.results.writes());
-        let refused = writes.filter(|it| matches!(it.effect, Effect::Refused(_)));
-        refused.filter(move |it| it.resource == resource).map(|it| &it.key)
+        run.into_iter().flat_map(|it| it.results.writes()).filter_map(|it| match &it.effect {
+            Effect::Refused(status) => Some((it, &**status)),
+            _ => None,
+        })
     }
 
     /// Returns what the last command line has printed so far.

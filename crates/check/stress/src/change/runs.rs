@@ -240,7 +240,7 @@ impl Change {
             return (End::Complete, Some(Cause::JobStuck));
         }
         if let Err(refusal) = prepared.and_then(|()| upgrade.apply(&mut watch.driver)) {
-            watch.add(Cause::ApplyRefused, in_each(|_| refusal.clone()));
+            watch.add(Cause::ApplyRefused, Evidence::of_refusal(&refusal, &watch.driver));
             return (watch.settle(), Some(Cause::ApplyRefused));
         }
         // A lower number of replicas takes effect at once.

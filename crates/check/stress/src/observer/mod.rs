@@ -26,7 +26,7 @@ use orrery_load::words::{Words, both, in_each};
 use orrery_report::{Disruption, Mark, Run};
 use orrery_sim::{SharedSort, VecMap};
 
-pub(crate) use outcome::{Evidence, Incident, Outcome};
+pub(crate) use outcome::{About, Evidence, Incident, Outcome};
 
 /// The time that a change of a pod's status takes to reach its EndpointSlice, with a margin.
 const ENDPOINT_MARGIN: Duration = Duration::from_secs(1);

@@ -9,6 +9,8 @@ use crate::run::StuckJob;
 use crate::tested::Trouble;
 use orrery_cluster::Moment;
 use orrery_diagnosis::Topic;
+use orrery_lang::in_each;
+use orrery_load::driver::Driver;
 use orrery_load::words::Words;
 use orrery_report::{Mark, Run};
 
@@ -16,12 +18,32 @@ use orrery_report::{Mark, Run};
 #[derive(Clone)]
 pub(crate) struct Evidence {
     pub words: Words,
+    pub about: About,
+}
+
+/// What a report turns on.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+pub(crate) struct About {
     pub topic: Topic,
+    /// The kind and the name of each object that the server has refused, and its first bad field.
+    pub refused: Vec<[String; 3]>,
+}
+
+impl Evidence {
+    /// Returns kubectl's output for the last command line, with what the server has refused.
+    pub(crate) fn of_refusal(output: &str, driver: &Driver) -> Self {
+        let refused = driver.refused_writes().map(|(write, status)| {
+            let field = status.causes.first().map_or("spec", |it| &it.field);
+            [write.resource.info().kind, write.key.name(), field].map(str::to_owned)
+        });
+        let about = About { refused: refused.collect(), ..About::default() };
+        Self { words: in_each(|_| output.to_owned()), about }
+    }
 }
 
 impl From<Words> for Evidence {
     fn from(words: Words) -> Self {
-        Self { words, topic: Topic::Other }
+        Self { words, about: About::default() }
     }
 }
 
@@ -32,7 +54,7 @@ pub(crate) struct Incident {
     pub count: u64,
     /// What the cluster said about one of them.
     pub evidence: Words,
-    pub topic: Topic,
+    pub about: About,
     /// Whether that one only came along, as a request to the last pod that stops does in an outage.
     pub is_incidental: bool,
 }
@@ -60,8 +82,8 @@ pub(crate) struct Outcome {
 
 impl Incident {
     pub(crate) fn new(cause: Cause, evidence: impl Into<Evidence>) -> Self {
-        let Evidence { words: evidence, topic } = evidence.into();
-        Self { cause, count: 1, evidence, topic, is_incidental: false }
+        let Evidence { words: evidence, about } = evidence.into();
+        Self { cause, count: 1, evidence, about, is_incidental: false }
     }
 }
 

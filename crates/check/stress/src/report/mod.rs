@@ -190,7 +190,7 @@ fn finding(test: &StressTest, workload: usize, cause: Cause, lang: Lang) -> Opti
     // A fault at rest need not fail any run. It is there in each, so the first one stands for all.
     let fault = table.tested.fault_at_rest(cause);
     let evidence = fault.map(|it| &it.evidence).or(shown.map(|it| &it.3.evidence))?;
-    let topic = shown.filter(|_| fault.is_none()).map(|it| it.3.topic).unwrap_or_default();
+    let about = shown.filter(|_| fault.is_none()).map(|it| it.3.about.clone()).unwrap_or_default();
     let first = table.outcomes().next().map(|it| it.0).or(table
         .tested
         .options
@@ -199,7 +199,7 @@ fn finding(test: &StressTest, workload: usize, cause: Cause, lang: Lang) -> Opti
         .copied())?;
     let (disruption, seed) = shown.map_or((first, 1), |it| (it.0, it.1));
     let worst = RunId::new(test.workload_of(workload), disruption, seed);
-    let place = place::build(test, table, cause, (&evidence[Lang::En], topic), lang)?;
+    let place = place::build(test, table, cause, (&evidence[Lang::En], &about), lang)?;
     let lag = texts::duration(lang, table.tested.longest_times().lag);
     let times = table.tested.times(seed);
     let delay = times.lag.saturating_sub(crate::assumptions::SYNC_PERIOD);
@@ -224,7 +224,8 @@ fn finding(test: &StressTest, workload: usize, cause: Cause, lang: Lang) -> Opti
     if cause == Cause::Overload {
         explanation.push(say(lang, texts::advice::LOAD_IS_ASSUMED));
     }
-    if topic == orrery_diagnosis::Topic::AttachedElsewhere && table.tested.input.has_assumed_disks()
+    if about.topic == orrery_diagnosis::Topic::AttachedElsewhere
+        && table.tested.input.has_assumed_disks()
     {
         explanation.push(say(lang, texts::at_rest::DISK_IS_ASSUMED));
     }

@@ -21,7 +21,7 @@ pub(super) fn build(
     test: &StressTest,
     table: &RunTable,
     cause: Cause,
-    evidence: (&str, orrery_diagnosis::Topic),
+    evidence: (&str, &crate::observer::About),
     lang: Lang,
 ) -> Option<Place> {
     let mut changes = test.tables.iter().filter_map(|it| it.change.as_ref());

@@ -329,7 +329,8 @@ impl Run<'_> {
             }
             Disruption::Drain if is_draining => {
                 let pods = &self.census().pods;
-                let mut kept = self.driver.refused_writes(Resource::PODS).rev();
+                let refused = self.driver.refused_writes().rev().map(|it| it.0);
+                let mut kept = refused.filter(|it| it.resource == Resource::PODS).map(|it| &it.key);
                 let own = kept.find(|key| pods.iter().any(|it| it.key() == **key));
                 let cause = match own {
                     None => Cause::OtherWorkload,

@@ -8,7 +8,7 @@ use crate::assumptions::{Assumptions, Times};
 use crate::cause::Cause;
 use crate::census::Census;
 use crate::limits::PODS_MAX;
-use crate::observer::Evidence;
+use crate::observer::{About, Evidence};
 use orrery_api::types::{Event, EventBody, Pod};
 use orrery_api::{Resource, Value};
 use orrery_cluster::steady::{self, Failure};
@@ -214,7 +214,7 @@ impl TestedWorkload {
             Some(it) => format!("{}: {}", it.cause, it.evidence),
             None => warning(),
         });
-        Evidence { words, topic }
+        Evidence { words, about: About { topic, ..About::default() } }
     }
 
     /// Returns whether the workload's fault, or the evidence for it, is a limit of the simulation.

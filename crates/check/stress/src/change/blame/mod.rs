@@ -32,7 +32,7 @@ impl Change {
     pub(crate) fn blame(
         &self,
         cause: Cause,
-        (evidence, topic): (&str, orrery_diagnosis::Topic),
+        (evidence, about): (&str, &crate::observer::About),
     ) -> Option<Blame> {
         let clues = Clues {
             cause,
@@ -40,7 +40,7 @@ impl Change {
             successor: self.last().workload(),
             members: self.revisions.iter().flat_map(|it| &it.objects).collect(),
             evidence,
-            topic,
+            about,
         };
         find(&self.versions.old, &self.versions.new, &clues)
     }

@@ -5,6 +5,7 @@ use crate::cause::changed_fields::{ChangedField, POD_FAULTS};
 use crate::change::diff::{FieldDiff, ObjectDiff, id};
 use crate::change::live_fields::last_applied;
 use crate::change::references;
+use crate::observer::About;
 use crate::tested::TestedWorkload;
 use orrery_api::{Path, Value};
 use orrery_diagnosis::Topic;
@@ -23,7 +24,7 @@ pub(super) struct Clues<'a> {
     pub members: Vec<&'a Item>,
     /// What the cluster reported.
     pub evidence: &'a str,
-    pub topic: Topic,
+    pub about: &'a About,
 }
 
 /// How well a difference fits. The earlier field decides.
@@ -106,12 +107,9 @@ impl Clues<'_> {
             None => ChangedField::removed(kind, !references::to(new, value).is_empty()),
         };
         let is_named = self.names(value);
-        let is_refused_object = is_named && self.cause == Cause::ApplyRefused;
-        let words = self.evidence.split([' ', '"', ':']).map(|it| it.trim_start_matches('['));
-        let roots = ["spec", "metadata", "data", "type", "roleRef"];
-        let mut paths =
-            words.filter(|it| roots.contains(&it.split('.').next().unwrap_or_default()));
-        let refused = Path::parse(paths.next().unwrap_or("spec")).0;
+        let refusal = self.about.refused.iter().find(|it| it[0] == kind && it[1] == id(value)[3]);
+        let is_refused_object = refusal.is_some();
+        let refused = refusal.map(|it| Path::parse(&it[2]).0).unwrap_or_default();
         let overlaps = |it: &FieldDiff<'_>| it.new_path.0.iter().zip(&refused).all(|(a, b)| a == b);
         let patterns = self.cause.definition().changed_fields;
         let pattern = patterns.iter().rev().rposition(|it| changed.matches(it));
@@ -137,7 +135,7 @@ impl Clues<'_> {
 
     /// Returns whether the cluster's report on a pod quotes a field's value, or is about its topic.
     fn is_in_evidence(&self, field: &FieldDiff<'_>, changed: &ChangedField<'_>) -> bool {
-        let pattern = match self.topic {
+        let pattern = match self.about.topic {
             Topic::Room => Some("resources"),
             Topic::OutOfMemory => Some("memory"),
             Topic::NodeChoice => Some("nodeSelector|nodeName|nodeAffinity"),
