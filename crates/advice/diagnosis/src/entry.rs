@@ -16,7 +16,9 @@ pub(crate) fn diagnose(ctx: Context<'_>, entry: &Object) -> Option<Diagnosis> {
     ctx.cluster.collection(Resource::SERVICES)?;
     if let Some(broken) = broken_backends(ctx.cluster, entry).first() {
         let found = match &broken.breakage {
-            Breakage::MissingObject(id) => missing_backend(ctx, entry, id.key.name()),
+            Breakage::MissingObject(id) => {
+                missing_backend(ctx, entry, id.key.name()).lacking(broken.breakage.clone())
+            }
             Breakage::MissingPort(key, port) => {
                 ctx.diagnosis(texts::no_backend_port(key.name(), port))
             }

@@ -114,8 +114,10 @@ fn install(ctx: Context<'_>, addon: &Addon, document: &Value, fault: Fault) -> N
 
 fn need(ctx: Context<'_>, what: &str, document: &Value, line: String, fault: Fault) -> Need {
     let kind = orrery_lang::kind_name(document.at("kind").text(), ctx.lang);
-    let label = application::addon_for(what, kind, document.at("metadata").at("name").text());
-    Need::new(ctx.format(label), line, vec![ctx.diagnosis(fault)])
+    let name = document.at("metadata").at("name").text();
+    let label = ctx.format(application::addon_for(what, kind, name));
+    let shared_label = Some(ctx.format(application::addon_for_several(what, kind, name)));
+    Need { shared_label, ..Need::new(label, line, vec![ctx.diagnosis(fault)]) }
 }
 
 fn has_metallb(ctx: Context<'_>) -> bool {

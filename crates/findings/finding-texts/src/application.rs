@@ -83,6 +83,8 @@ crate::texts! {
     with_dummies(kind: &str, name: &str) = "{kind} `{name}`, as a placeholder", "{kind} `{name}`(더미)";
     volume_for(claim: &str) = "PersistentVolume for claim `{claim}`", "PVC `{claim}`에 쓸 퍼시스턴트볼륨";
     addon_for(addon: &str, kind: &str, name: &str) = "{addon}, for {kind} `{name}`", "{kind} `{name}`에 필요한 {addon}";
+    addon_for_several(addon: &str, kind: &str, name: &str) =
+        "{addon}, for {kind} `{name}` and others", "{kind} `{name}` 등에 필요한 {addon}";
     class_served_by_nginx(class: &str) = "IngressClass `{class}`, with ingress-nginx in place of its own controller",
         "IngressClass `{class}`. 원래 컨트롤러 대신 ingress-nginx가 처리";
     class_set(ingress: &str, class: &str) = "A change of Ingress `{ingress}`: its class becomes `{class}`",

@@ -82,6 +82,10 @@ fn objects(scene: &Scene, is_replayed: bool, lang: Lang) -> String {
     // The later pods may get other nodes.
     let is_placement = matches!(scene.act.action, Action::Scheduled(_));
     match is_counted && count < scene.total && !is_placement {
+        // To the user, a line is one act, however many of its objects are stored so far.
+        true if scene.act.is_by_user() => {
+            texts::one_of(&object(&scene.act.object, lang), scene.total).plain(lang)
+        }
         true => texts::first_of(&shown, scene.total - count).plain(lang),
         false => shown,
     }

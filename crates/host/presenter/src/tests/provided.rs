@@ -114,3 +114,27 @@ fn a_refusal_asks_only_for_another_apply_once_the_file_is_correct() {
     assert!(panel.problems().all(|it| it.text.ends_with("Apply it again.")), "{panel:?}");
     assert_eq!(panel.problems().count(), 1);
 }
+
+#[test]
+fn an_add_on_that_two_services_need_says_so() {
+    let mut page = applied(&pod("labels: {app: web}", "image: nginx", ""));
+    for name in ["a", "b"] {
+        page.run_for(
+            &format!("kubectl expose pod web --name={name} --port=80 --type=LoadBalancer"),
+            5,
+        );
+        assert_eq!(details(&mut page).contains("`a` and others"), name == "b");
+    }
+}
+
+#[test]
+fn an_ingress_with_a_misspelt_backend_gets_the_guess_of_the_rule() {
+    let mut page = applied(&pod("labels: {app: web}", "image: nginx", ""));
+    page.run_for("kubectl expose pod web --name=storefront --port=80", 5);
+    page.run_for("kubectl create ingress a --class=nginx --rule='/=storefrnt:80'", 5);
+    let (_, provide) = page.problems().remove(0).buttons.pop().unwrap();
+    page.press(&provide);
+    page.play(90);
+    let details = details(&mut page);
+    assert!(details.contains("Did you mean `storefront`"), "{details}");
+}

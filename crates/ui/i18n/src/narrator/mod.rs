@@ -32,6 +32,7 @@ crate::texts! {
     first_step_of(count: u32) = "That was the first of {count} such steps.",
         "이런 단계 {count}번 중 첫 번째입니다.";
     ON_EACH_MACHINE = "So does the kube-proxy of each other node.", "다른 노드의 kube-proxy도 같은 일을 합니다.";
+    one_of(object: &str, count: u32) = "{object}, one of `{count} objects`", "`오브젝트 {count}개` 중 먼저 {object}";
     in_all_pods(count: u32) = "Counting all pods, that happened {count} times.",
         "모든 파드를 합하면 같은 일이 {count}번 일어났습니다.";
     in_all(count: u32) = "That happened {count} times in all.", "같은 일이 모두 {count}번 일어났습니다.";
