@@ -11,7 +11,7 @@ use orrery_api::{Resource, Value, decode};
 use orrery_images::conventions::{self as words, Convention};
 use orrery_load::input::Input;
 use orrery_manifest::{read, to_yaml};
-use orrery_repair::{Checker, Offline, Server};
+use orrery_repair::{Checker, Offline, Server, TextFinding};
 use orrery_rules::near_miss::is_slip;
 use orrery_rules::references::{has_field, has_text};
 use orrery_sim::Rng;
@@ -334,17 +334,17 @@ fn the_editor_and_the_command_agree_at_rest() {
         // The editor applies to `default`, while the command may infer another namespace.
         let Some(input) = load(&text).filter(|it| it.namespace == "default") else { continue };
         let mut shown = Checker::default().check(&text, &mut Offline);
-        shown.retain(|it| it.rule.is_some());
+        shown.retain(|it| it.is_of_rule());
         let mut reported = input.notes.guesses(Lang::En.internal());
         reported.extend(input.findings.iter().map(|it| it.evidence[Lang::En].clone()));
         for finding in &shown {
-            let sentence = &finding.sentence[Lang::En];
+            let sentence = &finding.sentence()[Lang::En];
             assert!(reported.iter().any(|it| it.contains(sentence)), "{sentence}\n{text}");
         }
         for finding in &input.findings {
             let evidence = &finding.evidence[Lang::En];
             let is_shown = shown.iter().any(|it| {
-                it.rule == Some(finding.found.rule) && evidence.contains(&it.sentence[Lang::En])
+                it.rule == finding.found.rule && evidence.contains(&it.sentence()[Lang::En])
             });
             assert!(is_shown, "{evidence}\n{text}");
         }

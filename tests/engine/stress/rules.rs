@@ -6,7 +6,7 @@ use super::{PRE_STOP, REPLICAS, STURDY, causes, options, report, spoiled};
 use orrery::stress::Disruption::{Crash, RollingUpdate};
 use orrery::stress::{Lang, Severity, Source, StressTest};
 use orrery_output::{TextStyle, styled_text};
-use orrery_repair::{Checker, Offline};
+use orrery_repair::{Checker, Offline, TextFinding};
 use orrery_rules::RULES;
 
 /// Returns each rule's example, and each recorded case that is one file.
@@ -25,7 +25,7 @@ fn the_editor_and_the_command_find_the_same_in_the_same_words() {
     let mut rules = BTreeSet::new();
     for text in manifests() {
         let mut shown = Checker::default().check(&text, &mut Offline);
-        shown.retain(|it| it.rule.is_some());
+        shown.retain(|it| it.is_of_rule());
         let mut options = options(&[Crash], 1);
         options.proposes = false;
         let mut test = StressTest::new(vec![Source::new("app.yaml", &*text)], options).unwrap();
@@ -35,7 +35,7 @@ fn the_editor_and_the_command_find_the_same_in_the_same_words() {
             let evidence = report.findings.iter().map(|it| &it.evidence);
             let said: Vec<&String> = evidence.chain(&report.guesses).collect();
             for finding in &shown {
-                let sentence = lang.pick(&finding.sentence);
+                let sentence = &finding.sentence()[lang];
                 assert!(said.iter().any(|it| it.contains(sentence)), "{sentence}\n{said:#?}");
             }
         }
@@ -44,10 +44,10 @@ fn the_editor_and_the_command_find_the_same_in_the_same_words() {
         for finding in &test.report(Lang::En).findings {
             let is_shown = shown
                 .iter()
-                .any(|it| it.rule == Some(&finding.cause) && it.span.from.line == finding.line);
+                .any(|it| it.rule == finding.cause && it.at.span.from.line == finding.line);
             assert!(is_shown || !only_at_rest.contains(&&*finding.cause), "{finding:#?}\n{text}");
         }
-        rules.extend(shown.iter().filter_map(|it| it.rule));
+        rules.extend(shown.iter().map(|it| it.rule));
     }
     assert_eq!(rules.len(), RULES.len());
 }

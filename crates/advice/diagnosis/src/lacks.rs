@@ -23,6 +23,8 @@ const TYPOS_MAX: usize = 3;
 #[derive(Default)]
 pub(crate) struct Need {
     pub label: String,
+    /// Its label if other objects need it too.
+    pub shared_label: Option<String>,
     /// The command line that adds it.
     pub line: String,
     /// The manifests of the example library that the line reads.
@@ -96,6 +98,9 @@ impl Lacks {
 
     fn add(&mut self, need: Need) {
         if let Some(known) = self.needs.iter_mut().find(|it| it.line == need.line) {
+            if let Some(shared) = known.shared_label.take_if(|_| known.label != need.label) {
+                known.label = shared;
+            }
             known.faults.extend(need.faults);
             known.patches.extend(need.patches);
             known.edits.extend(need.edits);
@@ -165,7 +170,7 @@ impl Lacks {
             } else {
                 continue;
             }
-            let fixes = live.get(found.object).zip(found.fixes.into_iter().next());
+            let fixes = live.get(found.at.object).zip(found.fixes.into_iter().next());
             list.remedies.extend(fixes.map(|(object, fix)| rules::remedy(ctx, object, fix)));
         }
     }

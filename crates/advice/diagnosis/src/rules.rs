@@ -47,7 +47,7 @@ pub(crate) fn autoscaler(ctx: Context<'_>, object: &Object) -> Option<Diagnosis>
         }
     }
     let finding = check(ctx, &objects).into_iter().find(|it| it.severity > Severity::Info)?;
-    let faulty = objects[finding.object];
+    let faulty = objects[finding.at.object];
     let fix = finding.detail.unwrap_or_else(|| ["", ""].into());
     let state = super::State::NotReady;
     let mut found = ctx.diagnosis(Fault { state, cause: finding.headline, fix });
@@ -77,6 +77,10 @@ pub(crate) fn explain(
     // In a cluster, nothing is kept elsewhere.
     let is_same = |it: &Finding| match &found.lack {
         Some(Breakage::SelectsNothing) => it.rule == "selects-no-pod",
+        Some(Breakage::MissingObject(id)) if id.resource == Resource::SERVICES => {
+            it.rule == "broken-route"
+                && it.headline == super::texts::no_backend(id.key.name()).cause
+        }
         lack => lack.is_some() && it.lack == *lack,
     };
     let same = findings.find(|it| !it.is_assumed && is_same(it));

@@ -11,7 +11,9 @@ use orrery_sim::SharedSort;
 
 use crate::indentation::{self, Reading};
 use crate::repair::Repair;
-use crate::{Finding, Fix, Offline, Server, object, paste, syntax, template, text, trial};
+use crate::{
+    Finding, Fix, Offline, Server, TextFinding, object, paste, syntax, template, text, trial,
+};
 
 /// The most documents in which corrections are tried out.
 const EXPLAINED_MAX: usize = 3;
@@ -147,7 +149,7 @@ impl Checker {
         }
         causes.shared_sort_by_key(|it| it.severity);
         causes.truncate(purpose.findings_max());
-        causes.shared_sort_by_key(|it| it.span.from);
+        causes.shared_sort_by_key(|it| it.at.span.from);
         causes
     }
 }
@@ -163,7 +165,7 @@ pub fn paste_error(text: &str) -> Option<Finding> {
             | Repair::ReplaceCharacters
             | Repair::RestoreIndentation
     );
-    (is_of_paste || first.sentence == say::TABS).then_some(first)
+    (is_of_paste || first.headline == say::TABS.into()).then_some(first)
 }
 
 impl RootCause {
@@ -174,13 +176,13 @@ impl RootCause {
         let explained = touched.filter(|part| explains_document || part.error.is_some());
         let explained: BTreeSet<usize> = explained.map(|part| part.index).collect();
         findings.retain(|other| {
-            let row = text::row_of(other.span);
+            let row = text::row_of(other.at.span);
             let is_explained =
                 explained.contains(&part_at(parts, row).index) || rows.contains(&row);
             if is_explained && other.severity > finding.severity {
                 finding.severity = other.severity;
-                finding.original.clone_from(&other.original);
-                finding.refusal.clone_from(&other.refusal);
+                finding.at.original.clone_from(&other.at.original);
+                finding.at.refusal.clone_from(&other.at.refusal);
             }
             !is_explained
         });
@@ -197,7 +199,7 @@ fn check_layout(
 ) -> Vec<RootCause> {
     let part_of = |span: Span| part_at(parts, text::row_of(span));
     let faulty = findings.iter().filter(|it| it.severity != Severity::Info);
-    let faulty: BTreeSet<usize> = faulty.map(|it| part_of(it.span).index).collect();
+    let faulty: BTreeSet<usize> = faulty.map(|it| part_of(it.at.span).index).collect();
     let misfits: Vec<&Diagnostic> = diagnostics.iter().filter(|it| is_malformed(it)).collect();
     let misfits_in = |part: &Part| -> Vec<usize> {
         let own = misfits.iter().filter(|it| part_of(it.span).index == part.index);

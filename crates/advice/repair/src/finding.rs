@@ -1,28 +1,31 @@
 //! Findings and their fixes, as the editor shows them.
 
 use orrery_api::Status;
-use orrery_lang::{Bilingual, Lang, Message};
+use orrery_lang::{Bilingual, Lang, Message, in_each};
 use orrery_manifest::Span;
-use orrery_rules::Severity;
 
 use crate::repair::Repair;
 
-/// One cause of trouble in a text.
+/// One cause of trouble in a text. It is an `Error` if applying fails, a `Warning` if the text does
+/// not do what is meant, and otherwise an `Info`.
+pub type Finding = orrery_rules::Finding<InText, Fix>;
+
+/// A range of a text, with what the server says about it.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Finding {
+pub struct InText {
     pub span: Span,
-    /// `Error` if applying fails, `Warning` if it does not do what is meant, `Info` for a note.
-    pub severity: Severity,
-    /// A plain sentence in English and Korean, with names in backticks.
-    pub sentence: Bilingual,
     /// Kubernetes' own words; empty if it has none.
     pub original: String,
     /// The server's refusal, if the finding is about no single field of it.
     pub refusal: Option<Box<Status>>,
-    /// The name of its rule, unless it is about a single object or the text.
-    pub rule: Option<&'static str>,
-    /// Alternatives, of which the person chooses one.
-    pub fixes: Vec<Fix>,
+    /// Whether the values in its sentence are shown in full, however long.
+    pub is_unabridged: bool,
+}
+
+impl From<Span> for InText {
+    fn from(span: Span) -> Self {
+        Self { span, original: String::new(), refusal: None, is_unabridged: false }
+    }
 }
 
 /// A change of the text that resolves a finding.
@@ -56,38 +59,39 @@ fn brief(message: &Message) -> Bilingual {
     [message.brief(Lang::En), message.brief(Lang::Ko)]
 }
 
-impl Finding {
-    pub(crate) fn error(span: Span, sentence: Message) -> Self {
-        Self {
-            span,
-            severity: Severity::Error,
-            sentence: brief(&sentence),
-            original: String::new(),
-            refusal: None,
-            rule: None,
-            fixes: Vec::new(),
-        }
+/// What only a finding in a text has.
+pub trait TextFinding: Sized {
+    /// Returns its plain sentence in English and Korean, with names in backticks.
+    fn sentence(&self) -> Bilingual;
+
+    #[must_use]
+    fn quoting(self, original: &dyn std::fmt::Display) -> Self;
+
+    #[must_use]
+    fn refused_with(self, status: &Status) -> Self;
+
+    /// Adds alternatives. Of several, none is certain.
+    #[must_use]
+    fn with_choice(self, fixes: Vec<Fix>) -> Self;
+}
+
+impl TextFinding for Finding {
+    fn sentence(&self) -> Bilingual {
+        let format = if self.at.is_unabridged { Message::text } else { Message::brief };
+        in_each(|lang| self.sentences(lang, format))
     }
 
-    pub(crate) fn warning(span: Span, sentence: Message) -> Self {
-        Self { severity: Severity::Warning, ..Self::error(span, sentence) }
-    }
-
-    pub(crate) fn quoting(self, original: &dyn std::fmt::Display) -> Self {
-        Self { original: original.to_string(), ..self }
-    }
-
-    pub(crate) fn refused_with(self, status: &Status) -> Self {
-        Self { refusal: Some(status.clone().into()), ..self.quoting(status) }
-    }
-
-    pub(crate) fn with(mut self, fix: Fix) -> Self {
-        self.fixes.push(fix);
+    fn quoting(mut self, original: &dyn std::fmt::Display) -> Self {
+        self.at.original = original.to_string();
         self
     }
 
-    /// Adds alternatives. Of several, none is certain.
-    pub(crate) fn with_choice(mut self, mut fixes: Vec<Fix>) -> Self {
+    fn refused_with(mut self, status: &Status) -> Self {
+        self.at.refusal = Some(status.clone().into());
+        self.quoting(status)
+    }
+
+    fn with_choice(mut self, mut fixes: Vec<Fix>) -> Self {
         const CHOICES_MAX: usize = 6;
         fixes.dedup_by(|a, b| a.repair == b.repair);
         fixes.truncate(CHOICES_MAX);

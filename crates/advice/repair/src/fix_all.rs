@@ -3,7 +3,7 @@
 use crate::checker::Purpose;
 use crate::repair::Repair;
 use crate::trial::{self, Checked};
-use crate::{Checker, Finding, Fix, FixedText, Server};
+use crate::{Checker, Finding, Fix, FixedText, Server, TextFinding};
 
 /// How often the text is checked again.
 const ROUNDS_MAX: usize = 24;
@@ -67,7 +67,7 @@ impl Checker {
             return None;
         }
         let label = |(finding, fix): (&Finding, &Fix)| {
-            [0, 1].map(|at| format!("{} → {}", finding.sentence[at], fix.label[at]))
+            [0, 1].map(|at| format!("{} → {}", finding.sentence()[at], fix.label[at]))
         };
         let labels = chosen.into_iter().map(label).collect();
         Some(Round { fixed: FixedText { text: new, labels }, findings })

@@ -25,6 +25,6 @@ mod trial;
 mod tests;
 
 pub use checker::{Checker, paste_error};
-pub use finding::{Field, Finding, Fix, FixedText};
+pub use finding::{Field, Finding, Fix, FixedText, InText, TextFinding};
 pub use orrery_rules::{Live, Severity};
 pub use server::{Offline, Server, Verdict};

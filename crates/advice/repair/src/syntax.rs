@@ -10,7 +10,7 @@ use orrery_manifest::{SyntaxError, read};
 use crate::checker::{Part, RootCause};
 use crate::repair::{Repair, replace_lines};
 use crate::text::{self, indent, is_content};
-use crate::{Finding, Fix};
+use crate::{Finding, Fix, TextFinding};
 
 /// The longest document, in bytes, in which corrections are tried out.
 const TRIED_MAX: usize = 16 * 1024;

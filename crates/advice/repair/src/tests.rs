@@ -3,7 +3,7 @@
 use orrery_api::{Resource, Value, decode};
 use orrery_manifest::read;
 
-use crate::{Checker, Finding, Live, Offline, Server, Severity, Verdict};
+use crate::{Checker, Finding, Live, Offline, Server, Severity, TextFinding, Verdict};
 
 const APP: &str = r#"apiVersion: apps/v1
 kind: Deployment
@@ -216,7 +216,7 @@ fn a_patch_is_called_that_and_is_left_alone() {
         container("{name: proxy, $patch: delete}"),
         "- {op: replace, path: /spec/replicas, value: 5}\n".to_owned(),
     ] {
-        assert!(only_finding(&text).sentence[0].contains("patch"), "{text}");
+        assert!(only_finding(&text).sentence()[0].contains("patch"), "{text}");
         assert_eq!(fix_all(&text), text);
     }
 }
@@ -225,7 +225,7 @@ fn a_patch_is_called_that_and_is_left_alone() {
 fn a_stray_key_is_named_and_no_block_is_moved_below_it() {
     let text = APP.replace("      labels:", "  strategy:\n      labels:");
     let finding = only_finding(&text);
-    assert_eq!(text.lines().nth(finding.span.from.line as usize - 1), Some("  strategy:"));
+    assert_eq!(text.lines().nth(finding.at.span.from.line as usize - 1), Some("  strategy:"));
     assert_eq!(finding.fixes.len(), 1);
     assert_eq!(finding.fixes[0].apply(&text, &[]).unwrap(), APP);
     assert_eq!(fix_all(&text), text);
@@ -280,7 +280,7 @@ fn a_wrong_structure_is_rebuilt_with_its_comments() {
 fn what_surrounds_the_manifests_is_removed() {
     let fenced = APP.replace("---", "```\n\n### Next\n\n```yaml");
     let markdown = format!("Here:\n```yaml\n{fenced}```\nRun:\n```sh\nkubectl get po\n```\n");
-    assert_eq!(only_finding(&markdown).sentence[0], "This is Markdown with 2 manifests.");
+    assert_eq!(only_finding(&markdown).sentence()[0], "This is Markdown with 2 manifests.");
     for text in [
         markdown,
         format!("`{}`", APP.trim_end()),
@@ -378,7 +378,7 @@ fn the_fields_of_a_server_are_removed_from_a_list() {
         metadata:\n    name: a\n  spec:\n    ports:\n    - port: 80\n";
     let exported = clean.replace("  spec:\n", "    uid: b\n  spec:\n    clusterIP: 10.0.0.9\n")
         + "  status:\n    loadBalancer: {}\n";
-    assert_eq!(only_finding(&exported).span.from.line, 8);
+    assert_eq!(only_finding(&exported).at.span.from.line, 8);
     assert_eq!(first_fix(&exported), clean);
     assert!(first_fix(&exported.replace("10.0.0.9", "None")).contains("clusterIP: None"));
 }
@@ -451,7 +451,7 @@ fn a_headless_service_needs_no_port_without_a_cluster() {
 #[test]
 fn lost_indentation_is_said_once() {
     let finding = only_finding(&each_line(|_, line| line.trim_start().to_owned()));
-    assert_eq!(finding.sentence[0].matches("indentation").count(), 1);
+    assert_eq!(finding.sentence()[0].matches("indentation").count(), 1);
     assert_eq!(finding.severity, Severity::Error);
 }
 
@@ -501,7 +501,7 @@ fn findings_of_an_unfinished_text_are_within_it() {
     for (end, _) in APP.char_indices().step_by(3) {
         let text = &APP[..end];
         for finding in check(text) {
-            assert!(finding.span.from.line as usize <= text.lines().count(), "{text}");
+            assert!(finding.at.span.from.line as usize <= text.lines().count(), "{text}");
             assert!(finding.fixes.iter().all(|it| it.apply(text, &[]).is_some()), "{text}");
         }
     }

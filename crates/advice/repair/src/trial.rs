@@ -25,15 +25,17 @@ impl<'a> Checked<'a> {
     }
 
     fn line(&self, finding: &Finding) -> &'a str {
-        self.lines.get(text::row_of(finding.span)).copied().unwrap_or_default()
+        self.lines.get(text::row_of(finding.at.span)).copied().unwrap_or_default()
     }
 
     /// Returns whether a finding of an earlier text is still there.
     pub(crate) fn still_has(&self, finding: &Finding, before: &Self) -> bool {
-        let first = self.findings.partition_point(|it| it.span.from.line < finding.span.from.line);
+        let first =
+            self.findings.partition_point(|it| it.at.span.from.line < finding.at.span.from.line);
         let on_line = self.findings[first..].iter();
-        let mut on_line = on_line.take_while(|it| it.span.from.line == finding.span.from.line);
-        on_line.any(|it| it.sentence == finding.sentence)
+        let mut on_line =
+            on_line.take_while(|it| it.at.span.from.line == finding.at.span.from.line);
+        on_line.any(|it| it.headline == finding.headline)
             && self.line(finding).trim() == before.line(finding).trim()
     }
 
@@ -41,10 +43,12 @@ impl<'a> Checked<'a> {
     /// user wrote was only hidden before.
     pub(crate) fn has_caused(&self, repair: &Repair, before: &Self) -> bool {
         let is_of_fix = |finding: &Finding| {
-            let before_end =
-                self.line(finding).chars().take(finding.span.to.column.saturating_sub(1) as usize);
+            let before_end = self
+                .line(finding)
+                .chars()
+                .take(finding.at.span.to.column.saturating_sub(1) as usize);
             let marked: String =
-                before_end.skip(finding.span.from.column.saturating_sub(1) as usize).collect();
+                before_end.skip(finding.at.span.from.column.saturating_sub(1) as usize).collect();
             let word = marked.split_whitespace().last().unwrap_or_default();
             !before.text.contains(word.trim_matches(['"', '\'', ':']))
         };
@@ -55,12 +59,12 @@ impl<'a> Checked<'a> {
 
 /// Removes the fixes that fail their trial. The rules try their own, and a form lacks its values.
 pub(crate) fn retain_fixes(findings: &mut [Finding], text: &str, server: &mut dyn Server) {
-    if findings.iter().all(|it| it.fixes.is_empty() || it.rule.is_some()) {
+    if findings.iter().all(|it| it.fixes.is_empty() || it.is_of_rule()) {
         return;
     }
     let text = &text::normalize(text);
     let mut trials = Trials { text, parts: text::split(text), server, bytes: 0 };
-    for finding in findings.iter_mut().filter(|it| it.rule.is_none()) {
+    for finding in findings.iter_mut().filter(|it| !it.is_of_rule()) {
         let mut fixes = std::mem::take(&mut finding.fixes);
         fixes.retain(|fix| !fix.fields.is_empty() || trials.passes(finding, &fix.repair));
         finding.fixes = fixes;
@@ -84,8 +88,9 @@ impl Trials<'_> {
         let (old, new) = self.changed_parts(&fixed);
         self.bytes += old.len() + new.len();
         let offline = find(&old, &mut Offline);
-        let is_same =
-            |it: &&Finding| it.sentence == finding.sentence && it.original == finding.original;
+        let is_same = |it: &&Finding| {
+            it.headline == finding.headline && it.at.original == finding.at.original
+        };
         if let Some(local) = offline.iter().find(is_same) {
             return resolves(local, repair, &old, &new, &mut Offline);
         }

@@ -27,7 +27,7 @@ use orrery_api::Value;
 use orrery_sim::SharedSort;
 
 pub use application::{Context, Live, NoCluster};
-pub use finding::{Finding, Fix, Severity};
+pub use finding::{Finding, Fix, InObject, Severity};
 pub use orrery_app::near_miss;
 pub use rules::{RULES, Rule, pairs};
 
@@ -83,12 +83,12 @@ fn resolves(
     context: Context<'_>,
 ) -> bool {
     let mut fixed = objects.to_vec();
-    if fix.edit().apply_to(&mut fixed[finding.object]).is_none() {
+    if fix.edit().apply_to(&mut fixed[finding.at.object]).is_none() {
         return false;
     }
     let is_caused = |after: &Finding| {
         let is_new = !before.iter().any(|it| it.is_same(after) && it.rank() >= after.rank());
-        is_new && (after.object != finding.object || after.field == fix.field)
+        is_new && (after.at.object != finding.at.object || after.at.field == fix.field)
     };
     !find(&fixed, context).iter().any(|it| it.is_same(finding) || is_caused(it))
 }

@@ -59,7 +59,7 @@ fn each_example_has_its_finding_until_it_is_fixed() {
         assert_eq!(names(&found), [rule.name]);
         assert_eq!(names(&findings(&rule.sound())), [""; 0]);
         if let Some(fix) = found[0].fixes.first() {
-            fix.edit().apply_to(&mut faulty[found[0].object]).unwrap();
+            fix.edit().apply_to(&mut faulty[found[0].at.object]).unwrap();
             assert_eq!(faulty, objects(&rule.sound()), "{}", rule.name);
         }
     }
@@ -122,7 +122,7 @@ fn objects_of_any_shape_cause_no_panic() {
             let changed = format!("{key}: {value}");
             let text = [&lines[..row], &[changed.as_str()], &lines[row + 1..]].concat().join("\n");
             let objects = objects(&text);
-            assert!(findings_of(&objects).iter().all(|it| it.object < objects.len()));
+            assert!(findings_of(&objects).iter().all(|it| it.at.object < objects.len()));
         }
     }
 }

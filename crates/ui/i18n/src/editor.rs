@@ -35,6 +35,10 @@ crate::texts! {
     ORIGINAL = "Kubernetes' message", "쿠버네티스 메시지";
     APPLY_CORRECTED = "The check finds no error in the file now. Apply it again.",
         "이제 파일에서 오류가 발견되지 않습니다. 다시 적용하세요.";
+    /// A problem of an image profile, which is worded in English only.
+    issue(words: &str) = "{words}", "{words}";
+    issue_with_guess(words: &str, name: &str) =
+        "{words} (did you mean {name}?)", "{words} ({name} 아닌가요?)";
     FIX = "Fix", "수정";
     FIX_ALL = "Fix all", "모두 수정";
     show_line(line: u32) = "Show line {line}", "{line}번째 줄 보기";

@@ -9,7 +9,7 @@ use orrery_sim::SharedSort;
 
 use super::{Object, below, entries, has, is_scalar, is_slip, item, meant, name_of, parent};
 use crate::repair::Repair;
-use crate::{Finding, Fix};
+use crate::{Finding, Fix, TextFinding};
 
 /// How far a field is moved at most. A level counts 1, or 2 if it has to be created.
 const DISTANCE_MAX: usize = 6;

@@ -6,7 +6,7 @@ use orrery_finding_texts::repair as say;
 use orrery_manifest::Issue;
 
 use super::{Object, entries, is_slip, meant, versions};
-use crate::{Finding, Server, text};
+use crate::{Finding, Server, TextFinding, text};
 
 /// The kinds that are offered for a manifest that has none.
 const COMMON_KINDS: &str = "pod svc deploy sts ds job cj cm secret ing pvc pv hpa";

@@ -5,6 +5,7 @@ use orrery_images::Reference;
 
 use super::{Object, below, selector};
 use crate::Finding;
+use crate::TextFinding;
 
 pub(super) fn check(object: &Object) -> Vec<Finding> {
     let Some(template) = selector::pod_template(object) else { return Vec::new() };

@@ -24,7 +24,7 @@ use orrery_rules::near_miss::is_slip;
 
 use crate::checker::{Part, Purpose};
 use crate::repair::{DocumentEdit, Repair};
-use crate::{Finding, Fix, Server, text};
+use crate::{Finding, Fix, Server, TextFinding, text};
 
 /// A document, or an item of a List.
 struct Object<'a> {
@@ -262,8 +262,8 @@ pub(crate) fn check(
     findings.extend(verdicts.findings);
     // The server also warns of a size in thousandths, but has no fix.
     let fixable: BTreeSet<_> =
-        findings.iter().filter(|it| !it.fixes.is_empty()).map(|it| it.span.from).collect();
-    findings.retain(|it| it.severity != Severity::Info || !fixable.contains(&it.span.from));
+        findings.iter().filter(|it| !it.fixes.is_empty()).map(|it| it.at.span.from).collect();
+    findings.retain(|it| it.severity != Severity::Info || !fixable.contains(&it.at.span.from));
     if purpose == Purpose::Showing && is_readable && !verdicts.has_invalid {
         findings.extend(rules::check(&objects, server));
     }

@@ -6,6 +6,7 @@ use orrery_manifest::Issue;
 
 use super::{Object, below, name_of, selector};
 use crate::Finding;
+use crate::TextFinding;
 
 /// The directives of a strategic merge patch.
 const DIRECTIVES: [&str; 4] =

@@ -10,7 +10,7 @@ use super::{Object, below, entries, has, is_scalar, is_slip, item, meant, name_o
 use super::{selector, shown, values};
 use crate::repair::Repair;
 use crate::template::suggest;
-use crate::{Finding, Fix, text};
+use crate::{Finding, Fix, TextFinding, text};
 
 pub(super) fn warning(object: &Object, text: &str) -> Finding {
     let field = text.split_once(": ").map(|it| it.0).filter(|it| !it.contains(' '));

@@ -1,7 +1,6 @@
 //! The findings of `orrery_rules`, at their lines. None keeps the text from being applied.
 
 use orrery_api::Value;
-use orrery_lang::{Message, in_each};
 use orrery_rules::Context;
 use orrery_rules::Severity;
 
@@ -13,24 +12,19 @@ pub(super) fn check(objects: &[Object], server: &dyn Server) -> Vec<Finding> {
     let profiles = &server.profiles();
     let context = Context { namespace: server.namespace(), profiles, live: server };
     let found = orrery_rules::check(&values, context);
-    found.iter().filter_map(|it| at_line(it, &objects[it.object])).collect()
+    found.into_iter().filter_map(|it| at_line(it, objects)).collect()
 }
 
-fn at_line(found: &orrery_rules::Finding, object: &Object) -> Option<Finding> {
+fn at_line(found: orrery_rules::Finding, objects: &[Object]) -> Option<Finding> {
     // One file is often a part of an application, so this matters only if there is a choice.
     if found.is_assumed && found.fixes.is_empty() {
         return None;
     }
     // In the editor, an error means that the text cannot be applied.
     let severity = found.severity.min(Severity::Warning);
+    let object = &objects[found.at.object];
     let fixes = found.fixes.iter().map(|it| object.fix(it.label.clone(), vec![it.edit()]));
-    Some(Finding {
-        span: object.span(&found.field),
-        severity,
-        sentence: in_each(|lang| found.sentences(lang, Message::brief)),
-        original: String::new(),
-        refusal: None,
-        rule: Some(found.rule),
-        fixes: fixes.collect(),
-    })
+    let fixes = fixes.collect();
+    let span = object.span(&found.at.field);
+    Some(Finding { severity, ..found.placed(span.into(), fixes) })
 }

@@ -5,7 +5,7 @@ use orrery_edit::Edit;
 use orrery_finding_texts::repair as say;
 
 use super::{Object, entries, shown};
-use crate::{Finding, Server};
+use crate::{Finding, Server, TextFinding};
 
 /// Returns the path of the `metadata` and `spec` of an object's pods.
 pub(super) fn pod_template(object: &Object) -> Option<Path> {

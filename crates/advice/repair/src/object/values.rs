@@ -7,7 +7,7 @@ use orrery_edit::Edit;
 use orrery_finding_texts::repair as say;
 
 use super::{Object, below, entries, is_scalar, name_of, parent, selector, shown};
-use crate::{Finding, Fix, text};
+use crate::{Finding, Fix, TextFinding, text};
 
 pub(super) fn check(object: &Object, mistakes: &[DecodeError]) -> Vec<Finding> {
     let mistakes = mistakes.iter().take(object.findings_max);

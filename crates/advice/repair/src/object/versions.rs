@@ -9,6 +9,7 @@ use orrery_manifest::Issue;
 
 use super::{Object, below, name_of};
 use crate::Finding;
+use crate::TextFinding;
 
 /// Returns the finding for an object whose kind is served, but not in its version.
 pub(super) fn check(object: &Object, resource: Resource) -> Finding {

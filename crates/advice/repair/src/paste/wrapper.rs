@@ -8,7 +8,7 @@ use orrery_manifest::{Document, read};
 
 use crate::repair::Repair;
 use crate::text::{self, indent, is_content};
-use crate::{Finding, Fix};
+use crate::{Finding, Fix, TextFinding};
 
 const ROOT_KEYS: [&str; 7] = ["apiVersion", "kind", "metadata", "spec", "data", "items", "status"];
 const PROGRAMS: [&str; 7] = ["kubectl", "k", "cat", "sudo", "vi", "vim", "helm"];

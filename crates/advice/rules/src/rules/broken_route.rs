@@ -203,7 +203,7 @@ fn missing_port(mut finding: Finding, port: &Value, service: &Manifest) -> Findi
     let ports = service.spec().at("ports").items();
     let part = ["name", "number"].into_iter().find(|it| !port.at(it).is_null());
     let written = part.map_or(port, |it| port.at(it));
-    finding.field = part.map_or(finding.field.clone(), |it| finding.field.key(it));
+    finding.at.field = part.map_or(finding.at.field.clone(), |it| finding.at.field.key(it));
     let behind = ports.iter().find(|it| it.at("targetPort") == written);
     let numbers: Vec<String> = ports.iter().map(|it| it.at("port").to_json()).collect();
     let finding = finding.detail(match behind.and(part) {
@@ -342,7 +342,10 @@ mod tests {
             let gateway = object(GATEWAY_API, "Gateway", listener);
             let route = object(GATEWAY_API, "HTTPRoute", &spec);
             let found = findings(&format!("{WEB}{gateway}{route}"));
-            assert_eq!(found.iter().map(|it| it.field.to_string()).collect::<String>(), expected);
+            assert_eq!(
+                found.iter().map(|it| it.at.field.to_string()).collect::<String>(),
+                expected
+            );
         }
     }
 }

@@ -1,5 +1,6 @@
 //! A call to a Service by a wrong name, or on a port that the Service lacks.
 
+use crate::InObject;
 use orrery_api::{Resource, Value};
 use orrery_app::{Call, SourceKind, Sources, Template, calls_of};
 use orrery_finding_texts::{diagnosis, rules as texts};
@@ -50,7 +51,8 @@ fn check(app: &Application<'_>, workload: &Manifest) -> Vec<Finding> {
         let holder = app.get(location.object.resource, &location.object.key)?;
         let finding = Finding::new(holder, "", headline).detail(detail).meant(workload);
         let severity = if call.is_required { Severity::Error } else { Severity::Warning };
-        Some(Finding { field: location.path.clone(), severity, ..finding })
+        let at = InObject { field: location.path.clone(), ..finding.at };
+        Some(Finding { at, severity, ..finding })
     };
     calls.iter().filter_map(judge).collect()
 }

@@ -53,8 +53,8 @@ impl Input {
                 found = found.assumed();
                 found.detail = Some(texts::IN_UNKNOWN_PART.into());
             }
-            let place = places[found.object].clone();
-            let meant = found.meant.map(|at| places[at].clone());
+            let place = places[found.at.object].clone();
+            let meant = found.at.meant.map(|at| places[at].clone());
             if is_deployed(&place) {
                 let evidence = self.evidence(&found, &place, meant.as_ref());
                 findings.push(RuleFinding { found, place, meant, evidence });
@@ -115,7 +115,7 @@ impl Input {
     }
 
     pub fn finding_at(&self, place: &Place, field: &Path) -> Option<&RuleFinding> {
-        self.findings.iter().find(|it| it.place == *place && it.found.field == *field)
+        self.findings.iter().find(|it| it.place == *place && it.found.at.field == *field)
     }
 
     /// Returns whether the pods of an item need an object or a key that the input nearly has.
@@ -137,8 +137,8 @@ impl Input {
         let own = self.findings.iter().filter(|it| Some(&it.place) == route.place.as_ref());
         let rules = Path::parse("spec.rules");
         let lacks_grant =
-            |it: &RuleFinding| it.found.field == rules && it.meant.as_ref() == service;
-        let refusing_parents = own.clone().filter(|it| !it.found.field.0.starts_with(&rules.0));
+            |it: &RuleFinding| it.found.at.field == rules && it.meant.as_ref() == service;
+        let refusing_parents = own.clone().filter(|it| !it.found.at.field.0.starts_with(&rules.0));
         !own.clone().any(lacks_grant)
             && (route.parents().is_empty() || refusing_parents.count() < route.parents().len())
     }
@@ -147,7 +147,7 @@ impl Input {
 /// Returns whether an object that Orrery cannot see may be what a field names. A typo in the name
 /// of a known one stays a finding.
 fn may_mean_unknown(found: &Finding, objects: &[Value]) -> bool {
-    let keys = found.field.to_string();
+    let keys = found.at.field.to_string();
     let is_of_absence = match found.rule {
         "near-miss" => matches!(found.lack, Some(Breakage::MissingObject(_))),
         "broken-route" => {
@@ -155,11 +155,11 @@ fn may_mean_unknown(found: &Finding, objects: &[Value]) -> bool {
         }
         "selects-no-pod" => {
             let name = |at: usize| objects[at].at("metadata").at("name");
-            found.meant.is_none_or(|it| name(it) != name(found.object))
+            found.at.meant.is_none_or(|it| name(it) != name(found.at.object))
         }
         rule => rule == "wrong-address",
     };
-    let written = orrery_edit::value_at(&objects[found.object], &found.field.0).as_str();
+    let written = orrery_edit::value_at(&objects[found.at.object], &found.at.field.0).as_str();
     let mut fixes = found.fixes.iter().filter_map(|it| it.value.as_str().zip(written));
     is_of_absence && !fixes.any(|(meant, written)| orrery_app::near_miss::is_slip(meant, written))
 }

@@ -43,6 +43,7 @@ use orrery_cluster::portable::{Creator, Import, creator, stripped};
 use orrery_finding_texts::stress as texts;
 use orrery_images::profile::Profiles;
 use orrery_manifest::{Document, read};
+use orrery_repair::TextFinding;
 use orrery_report::{Options, Source, Surroundings};
 use orrery_scenario::user_file;
 use orrery_sim::VecSet;
@@ -405,7 +406,7 @@ fn parse(source: &Source) -> Result<Vec<Document>, Error> {
 /// Returns what copying has done to a file, in the editor's words.
 pub fn paste_error(source: &Source) -> Option<Error> {
     let finding = orrery_repair::paste_error(&source.text)?;
-    Some(Error(finding.sentence).at(&format!("{}:{}", source.name, finding.span.from.line)))
+    Some(Error(finding.sentence()).at(&format!("{}:{}", source.name, finding.at.span.from.line)))
 }
 
 /// Returns whether an object, as it is written, comes from a real cluster.

@@ -295,7 +295,7 @@ impl Suite {
                 cause,
                 severity,
                 is_broken: severity == Severity::Error,
-                line: new.written_at_path(&finding.place, &finding.found.field.0),
+                line: new.written_at_path(&finding.place, &finding.found.at.field.0),
                 title: cause.title(),
                 explanation: None,
                 evidence: finding.evidence.clone(),

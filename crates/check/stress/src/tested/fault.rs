@@ -53,7 +53,7 @@ impl TestedWorkload {
             let cause = match found.lack {
                 // The report of a missing key is that of any pod that does not start.
                 Some(Breakage::MissingKey(..))
-                    if workload.place_of(&found.field.0) == Some(place) =>
+                    if workload.place_of(&found.at.field.0) == Some(place) =>
                 {
                     Cause::NeverUp
                 }
@@ -61,18 +61,18 @@ impl TestedWorkload {
             };
 
             let correction = match &found.fixes[..] {
-                [only] if only.field == found.field => Some(only.value.clone()),
+                [only] if only.field == found.at.field => Some(only.value.clone()),
                 _ => None,
             };
             let mut own = input.calls_of(workload).iter();
-            let call = own.find(|it| it.source.location.path == found.field);
+            let call = own.find(|it| it.source.location.path == found.at.field);
             self.add_fault(Fault {
                 cause,
                 severity: found.severity,
                 is_guessed: call.is_some_and(calls::is_need_guessed),
                 evidence: evidence.clone(),
                 place: Some(place.clone()),
-                field: found.field.to_string(),
+                field: found.at.field.to_string(),
                 correction,
                 count: 1,
             });

@@ -9,9 +9,8 @@ mod server;
 
 use smol_str::{SmolStr, format_smolstr};
 
-use orrery_i18n::in_each;
 use orrery_manifest as manifest;
-use orrery_repair::{Finding, Fix};
+use orrery_repair::{Finding, Fix, InText, TextFinding};
 use orrery_view::editor::{Caret, Diagnostic, Severity, Suggestion, Suggestions};
 use orrery_view::review::FixView;
 
@@ -67,54 +66,40 @@ fn diagnostic(finding: &Finding) -> Diagnostic {
         is_certain: fix.is_certain,
         fields: fix.fields.iter().map(|it| (it.name.clone(), it.value.clone())).collect(),
     };
-    let from = caret(finding.span.from);
+    let from = caret(finding.at.span.from);
     Diagnostic {
         from,
-        to: caret(finding.span.to).max(from),
+        to: caret(finding.at.span.to).max(from),
         severity: match finding.severity {
             orrery_report::Severity::Error => Severity::Error,
             orrery_report::Severity::Warning => Severity::Warning,
             _ => Severity::Note,
         },
-        message: finding.sentence.each_ref().map(SmolStr::from),
-        original: finding.original.clone(),
+        message: finding.sentence().map(SmolStr::from),
+        original: finding.at.original.clone(),
         fixes: finding.fixes.iter().map(fix).collect(),
     }
 }
 
 /// Returns an error that has no fix.
 fn error(span: manifest::Span, sentence: &orrery_i18n::Message) -> Finding {
-    Finding {
-        span,
-        severity: orrery_report::Severity::Error,
-        refusal: None,
-        sentence: in_each(|lang| sentence.text(lang)),
-        original: String::new(),
-        rule: None,
-        fixes: Vec::new(),
-    }
+    Finding::error(InText { is_unabridged: true, ..span.into() }, sentence.clone())
 }
 
 /// Converts a problem of an image profile or of an `orrery.sim/` annotation.
 fn profile_finding(found: &manifest::Diagnostic) -> Finding {
-    let hints = match &found.hint {
-        Some(hint @ manifest::Hint::DidYouMean(name)) => {
-            [format!(" ({hint})"), format!(" ({} 아닌가요?)", orrery_api::quote(name))]
-        }
-        Some(hint) => [format!(" ({hint})"), format!(" ({hint})")],
-        None => Default::default(),
+    let severity = match found.severity {
+        manifest::Severity::Error => orrery_report::Severity::Error,
+        manifest::Severity::Warning => orrery_report::Severity::Warning,
+        manifest::Severity::Hint => orrery_report::Severity::Info,
     };
-    Finding {
-        span: found.span,
-        severity: match found.severity {
-            manifest::Severity::Error => orrery_report::Severity::Error,
-            manifest::Severity::Warning => orrery_report::Severity::Warning,
-            manifest::Severity::Hint => orrery_report::Severity::Info,
-        },
-        refusal: None,
-        sentence: hints.map(|hint| format!("{}{hint}", found.issue)),
-        original: String::new(),
-        rule: None,
-        fixes: Vec::new(),
-    }
+    let issue = found.issue.to_string();
+    let sentence = match &found.hint {
+        Some(manifest::Hint::DidYouMean(name)) => {
+            orrery_i18n::editor::issue_with_guess(&issue, &orrery_api::quote(name))
+        }
+        Some(hint) => orrery_i18n::editor::issue(&format!("{issue} ({hint})")),
+        None => orrery_i18n::editor::issue(&issue),
+    };
+    Finding { severity, ..error(found.span, &sentence) }
 }

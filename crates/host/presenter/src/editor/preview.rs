@@ -43,7 +43,7 @@ impl Reviewer {
 
     fn fixed_by(&self, choice: &FixChoice, text: &str) -> Option<String> {
         let findings = self.findings.iter();
-        let here = findings.filter(|it| caret(it.span.from) == choice.at);
+        let here = findings.filter(|it| caret(it.at.span.from) == choice.at);
         let fix = here.flat_map(|it| &it.fixes).find(|fix| fix.label[0] == choice.label)?;
         fix.apply(text, &choice.values)
     }

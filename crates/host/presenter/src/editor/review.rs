@@ -160,7 +160,7 @@ impl Reviewer {
         let is_edit = file.name.contains("kubectl-edit-");
         if is_edit {
             // The server's fields belong in this file, and kubectl sends only what was edited.
-            let is_stale = |it: &Finding| it.refusal.as_ref().is_some_and(|it| it.is_conflict());
+            let is_stale = |it: &Finding| it.at.refusal.as_ref().is_some_and(|it| it.is_conflict());
             self.findings.retain(|it| is_error(it) && !is_stale(it));
             // Fix all would also apply the fixes of the findings that were just removed.
             for fix in self.findings.iter_mut().flat_map(|it| &mut it.fixes) {
@@ -177,7 +177,7 @@ impl Reviewer {
             None if is_booting => Verdict::Pending,
             None => Verdict::NoServer,
         };
-        self.findings.shared_sort_by_key(|it| (!is_error(it), it.span.from));
+        self.findings.shared_sort_by_key(|it| (!is_error(it), it.at.span.from));
         self.read = live.map(|it| it.read.into_inner()).unwrap_or_default();
         self.targets = self.dry_run.targets();
         verdict
@@ -228,8 +228,8 @@ fn is_error(finding: &Finding) -> bool {
 
 /// Removes the fixes, and the warnings that kubectl would not print.
 fn hide_causes(findings: &mut Vec<Finding>) {
-    findings.retain(|it| it.rule.is_none());
-    findings.retain(|it| it.severity != Severity::Warning || !it.original.is_empty());
+    findings.retain(|it| !it.is_of_rule());
+    findings.retain(|it| it.severity != Severity::Warning || !it.at.original.is_empty());
     for finding in findings {
         finding.fixes.clear();
     }
@@ -279,19 +279,17 @@ fn refusal(span: Span, reason: &str) -> Finding {
 
 /// Explains a refusal whose remedy lies in the cluster, and not in the text.
 fn explain(finding: &mut Finding, has_remedies: bool) {
-    let sentence: Texts = match finding.refusal.as_ref().and_then(|it| it.cause()) {
+    let sentence: Texts = match finding.at.refusal.as_ref().and_then(|it| it.cause()) {
         Some(TypedCause::UnknownKind) => texts::NEEDS_SECOND_APPLY,
         Some(TypedCause::QuotaExceeded(_)) => texts::EXCEEDS_QUOTA,
         Some(TypedCause::QuotaNeedsResources(_)) => texts::QUOTA_NEEDS_RESOURCES,
         Some(TypedCause::PodSecurity(_)) => texts::VIOLATES_POD_SECURITY,
         Some(TypedCause::NotPermitted) => texts::NOT_PERMITTED,
         Some(TypedCause::Missing(orrery_api::Resource::NAMESPACES, _)) if has_remedies => {
-            for (sentence, remedy) in finding.sentence.iter_mut().zip(texts::CREATE_IN_DETAILS) {
-                *sentence = format!("{sentence} {remedy}");
-            }
+            finding.detail = Some(texts::CREATE_IN_DETAILS.into());
             return;
         }
         _ => return,
     };
-    finding.sentence = sentence.map(str::to_owned);
+    finding.headline = sentence.into();
 }

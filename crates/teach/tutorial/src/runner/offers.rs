@@ -5,7 +5,7 @@ use orrery_cluster::{Command, Session, shell_word};
 use orrery_diagnosis::hints::{self, HintKind, RunHint};
 use orrery_i18n::{Message, blocks as texts, hints as labels, in_both};
 use orrery_images::base_name;
-use orrery_repair::{Checker, Live, Offline, Server, Severity, Verdict};
+use orrery_repair::{Checker, Live, Offline, Server, Severity, TextFinding, Verdict};
 use orrery_rules::near_miss::is_slip;
 use orrery_terminal::HOST_TOOLS;
 use orrery_terminal::results::{Cause, Results};
@@ -118,7 +118,8 @@ fn repair(entry: &Entry, mention: &Mention, name: String, text: &str) -> Option<
     let (label, fixed) =
         fixes.filter_map(|fix| Some((fix.label.clone(), fix.apply(text, &[])?))).next().unzip();
     let sentence = |at: usize| {
-        let whole = texts::refused(&mention.word, finding.span.from.line, &finding.sentence[at]);
+        let whole =
+            texts::refused(&mention.word, finding.at.span.from.line, &finding.sentence()[at]);
         in_both(whole)[at].replace('`', "")
     };
     Some(Offer {

@@ -162,7 +162,7 @@ impl Input {
             findings.push(found);
         }
         for found in findings {
-            if let Some(place) = item.place_of(&found.field.0) {
+            if let Some(place) = item.place_of(&found.at.field.0) {
                 self.report(found, place.clone(), None);
             }
         }

@@ -19,7 +19,9 @@ use orrery_lang::Message;
 use orrery_rules::{Finding, Severity};
 
 fn finding(rule: &'static str, severity: Severity, field: &str, headline: Message) -> Finding {
-    Finding { rule, severity, ..Finding::at(field, headline) }
+    let at =
+        orrery_rules::InObject { object: 0, field: orrery_api::Path::parse(field), meant: None };
+    Finding { rule, severity, ..Finding::error(at, headline) }
 }
 
 impl Input {
@@ -34,7 +36,7 @@ impl Input {
             let before = old.item(item.resource, &item.key());
             for reference in item.references() {
                 if let Some(found) = self.lost_reference(old, &item, &reference, &mut guesses)
-                    && let Some(place) = item.place_of(&found.field.0)
+                    && let Some(place) = item.place_of(&found.at.field.0)
                 {
                     self.report(found, place.clone(), None);
                 }
