@@ -52,6 +52,18 @@ impl<'a> ExecState<'a> {
             true => self.call_builtin(name, args)?,
             false => self.library.call(self.runtime, name, &args),
         };
+        self.finish_call(name, is_builtin, result, call_site)
+    }
+
+    /// Charges for a call's result, or names the call in its error. Apart from `eval_call`, this
+    /// takes no stack while a function recurses.
+    fn finish_call(
+        &mut self,
+        name: &str,
+        is_builtin: bool,
+        result: Result<TemplateValue>,
+        call_site: (usize, &'a dyn Display),
+    ) -> Result<TemplateValue> {
         let value = result.or_else(|reason| {
             self.location = call_site;
             self.fail(wrap!(reason, "error calling {name}: {reason}"))

@@ -83,59 +83,82 @@ impl<'a> ExecState<'a> {
         entered.or_else(|_| self.fail(declined!("exceeded maximum template depth ({DEPTH_MAX})")))
     }
 
-    fn walk(&mut self, walk: &'a [Node], dot: &TemplateValue) -> Result<Flow> {
+    fn walk(&mut self, nodes: &'a [Node], dot: &TemplateValue) -> Result<Flow> {
         self.enter()?;
-        let flow = self.walk_nodes(walk, dot)?;
+        let flow = self.walk_nodes(nodes, dot)?;
         self.runtime.budget.leave();
         Ok(flow)
     }
 
-    fn walk_nodes(&mut self, walk: &'a [Node], dot: &TemplateValue) -> Result<Flow> {
-        for node in walk {
+    /// Each level of a recursion has this on the stack, so the nodes' work is in other functions.
+    fn walk_nodes(&mut self, nodes: &'a [Node], dot: &TemplateValue) -> Result<Flow> {
+        for node in nodes {
             self.spend_steps(1)?;
             let scope_start = self.variables.len();
             let flow = match node {
-                Node::Text(text) => {
-                    self.write(text)?;
-                    continue;
-                }
-                Node::Print(eval_pipeline) => {
-                    let value = self.eval_pipeline(eval_pipeline, dot)?;
-                    if eval_pipeline.variables.is_empty() {
-                        let value = self.frozen(&value)?;
-                        self.write(&format::printable(&value))?;
-                    }
+                Node::Text(text) => self.write(text).map(|()| Flow::Next),
+                Node::Print(pipeline) => {
+                    // The variables that it declares stay in scope.
+                    self.print(pipeline, dot)?;
                     continue;
                 }
                 Node::If(condition, body, otherwise) => {
-                    let value = self.eval_pipeline(condition, dot)?;
-                    let chosen = self.runtime.is_true(&value);
-                    self.walk(if chosen { body } else { otherwise }, dot)?
+                    self.walk_if(condition, body, otherwise, dot)
                 }
                 Node::With(condition, body, otherwise) => {
-                    let value = self.eval_pipeline(condition, dot)?;
-                    match self.runtime.is_true(&value) {
-                        true => self.walk(body, &value)?,
-                        false => self.walk(otherwise, dot)?,
-                    }
+                    self.walk_with(condition, body, otherwise, dot)
                 }
-                Node::Range(over, body, otherwise) => {
-                    self.walk_range(over, body, otherwise, dot)?
-                }
-                Node::Template(eval_call) => {
-                    self.location = (eval_call.at, eval_call);
-                    self.template(&eval_call.name, eval_call.dot.as_ref(), dot)?;
+                Node::Range(over, body, otherwise) => self.walk_range(over, body, otherwise, dot),
+                Node::Template(call) => {
+                    self.location = (call.at, call);
+                    self.template(&call.name, call.dot.as_ref(), dot)?;
                     continue;
                 }
-                Node::Break => Flow::Break,
-                Node::Continue => Flow::Continue,
-            };
+                Node::Break => Ok(Flow::Break),
+                Node::Continue => Ok(Flow::Continue),
+            }?;
             self.variables.truncate(scope_start);
             if flow != Flow::Next {
                 return Ok(flow);
             }
         }
         Ok(Flow::Next)
+    }
+
+    fn print(&mut self, pipeline: &'a Pipeline, dot: &TemplateValue) -> Result<()> {
+        let value = self.eval_pipeline(pipeline, dot)?;
+        if pipeline.variables.is_empty() { self.write_value(&value) } else { Ok(()) }
+    }
+
+    fn write_value(&mut self, value: &TemplateValue) -> Result<()> {
+        let value = self.frozen(value)?;
+        self.write(&format::printable(&value))
+    }
+
+    fn walk_if(
+        &mut self,
+        condition: &'a Pipeline,
+        body: &'a [Node],
+        otherwise: &'a [Node],
+        dot: &TemplateValue,
+    ) -> Result<Flow> {
+        let value = self.eval_pipeline(condition, dot)?;
+        let chosen = if self.runtime.is_true(&value) { body } else { otherwise };
+        self.walk(chosen, dot)
+    }
+
+    fn walk_with(
+        &mut self,
+        condition: &'a Pipeline,
+        body: &'a [Node],
+        otherwise: &'a [Node],
+        dot: &TemplateValue,
+    ) -> Result<Flow> {
+        let value = self.eval_pipeline(condition, dot)?;
+        match self.runtime.is_true(&value) {
+            true => self.walk(body, &value),
+            false => self.walk(otherwise, dot),
+        }
     }
 
     fn template(
@@ -182,8 +205,8 @@ impl<'a> ExecState<'a> {
                 let items = items.iter().map(|item| TemplateValue::Data(item.clone()));
                 Box::new(counts(i64::MAX).map(|(at, _)| at).zip(items))
             }
-            TemplateValue::Data(Value::Map(eval_field_chain)) => {
-                Box::new(eval_field_chain.iter().map(|(key, value)| {
+            TemplateValue::Data(Value::Map(fields)) => {
+                Box::new(fields.iter().map(|(key, value)| {
                     (TemplateValue::Data(key.clone().into()), TemplateValue::Data(value.clone()))
                 }))
             }
@@ -235,20 +258,20 @@ impl<'a> ExecState<'a> {
 
     fn eval_pipeline(
         &mut self,
-        eval_pipeline: &'a Pipeline,
+        pipeline: &'a Pipeline,
         dot: &TemplateValue,
     ) -> Result<TemplateValue> {
-        self.location = (eval_pipeline.at, eval_pipeline);
+        self.location = (pipeline.at, pipeline);
         let mut last = None;
-        for eval_command in &eval_pipeline.commands {
-            last = Some(match self.eval_command(eval_command, dot, last)? {
+        for command in &pipeline.commands {
+            last = Some(match self.eval_command(command, dot, last)? {
                 TemplateValue::Data(Value::Null) => TemplateValue::Missing,
                 found => found,
             });
         }
         let value = last.unwrap_or(TemplateValue::Missing);
-        for name in &eval_pipeline.variables {
-            match eval_pipeline.is_assign {
+        for name in &pipeline.variables {
+            match pipeline.is_assign {
                 true => self.assign(name, value.clone())?,
                 false => self.variables.push((name, value.clone())),
             }
@@ -258,16 +281,16 @@ impl<'a> ExecState<'a> {
 
     fn eval_command(
         &mut self,
-        eval_command: &'a CommandNode,
+        command: &'a CommandNode,
         dot: &TemplateValue,
         piped: Option<TemplateValue>,
     ) -> Result<TemplateValue> {
-        let Some((first, rest)) = eval_command.args.split_first() else {
+        let Some((first, rest)) = command.args.split_first() else {
             return Ok(TemplateValue::Missing);
         };
         self.location = (first.at, first);
         let has_arguments = !rest.is_empty() || piped.is_some();
-        let call_site = (eval_command.at, eval_command as &dyn Display);
+        let call_site = (command.at, command as &dyn Display);
         let path = match &first.operand {
             Operand::Function(name) => {
                 return self.eval_call((name, None), rest, piped, dot, call_site);
@@ -354,15 +377,13 @@ impl<'a> ExecState<'a> {
                     return self.fail(format!("nil data; no entry for key {}", quote(name)));
                 }
                 TemplateValue::Missing => TemplateValue::Missing,
-                TemplateValue::Data(Value::Map(eval_field_chain)) => {
-                    match eval_field_chain.get(name) {
-                        Some(value) => TemplateValue::Data(value.clone()),
-                        None if is_strict => {
-                            return self.fail(format!("map has no entry for key {}", quote(name)));
-                        }
-                        None => TemplateValue::Missing,
+                TemplateValue::Data(Value::Map(fields)) => match fields.get(name) {
+                    Some(value) => TemplateValue::Data(value.clone()),
+                    None if is_strict => {
+                        return self.fail(format!("map has no entry for key {}", quote(name)));
                     }
-                }
+                    None => TemplateValue::Missing,
+                },
                 TemplateValue::Dict(_)
                     if matches!(name.as_str(), "AsMap" | "YAML")
                         && self.runtime.values.contains(&found) =>
