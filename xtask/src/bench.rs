@@ -23,7 +23,7 @@ pub fn run_benchmarks(args: &[String]) -> Result<()> {
     }
     // These time the page from outside, so they get the engine that visitors download.
     let is_outside = |name: &&String| {
-        let prefixes = ["beat-", "findings-", "first-", "large-", "offline-", "stress-"];
+        let prefixes = ["beat-", "findings-", "first-", "large-", "offline-", "reruns", "stress-"];
         prefixes.iter().any(|it| name.starts_with(it))
     };
     let is_shipped = !names.is_empty() && names.iter().all(is_outside);

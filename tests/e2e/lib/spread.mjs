@@ -29,7 +29,8 @@ wait 60s
 `;
 
 /**
- * Prints the time from *Run it 20 times* until both rows have all their runs.
+ * Prints the times from *Run it 20 times* until the twenty runs have ended, and until the twenty
+ * with the fix have ended too.
  *
  * @param {{ visit: (options: object, body: (page: Page) => Promise<void>) => Promise<void> }} playground
  */
@@ -40,7 +41,9 @@ export function measureReruns(playground) {
     const start = page.locator("#run-again");
     await start.click();
     const began = performance.now();
-    await start.waitFor({ state: "hidden" });
-    console.log(`reruns-browser ${(performance.now() - began).toFixed(0)} ms`);
+    for (const [name, count] of Object.entries({ reruns: 20, "reruns-with-fix": 40 })) {
+      await page.waitForFunction((runs) => document.querySelectorAll(".spread__run:enabled").length >= runs, count);
+      console.log(`${name}-browser ${(performance.now() - began).toFixed(0)} ms`);
+    }
   });
 }
