@@ -117,8 +117,10 @@ crate::texts! {
         "Replayed with `{field}` on `{workload}`", "`{workload}`에 `{field}`{을} 넣고 다시 재생했습니다";
     FAILED_BEFORE = "Failed without it", "변경 전 실패";
     FAILED_AFTER = "Failed with it", "변경 후 실패";
-    NEXT_CAUSE = "Another cause remains.", "다른 원인이 남아 있습니다.";
-    SAME_CAUSE = "The same cause remains.", "같은 원인이 남아 있습니다.";
+    NEXT_CAUSE = "A request failed for another reason. At that moment:",
+        "다른 원인으로 실패한 요청이 있습니다. 당시 상태:";
+    SAME_CAUSE = "A request failed for the same reason. At that moment:",
+        "같은 원인으로 실패한 요청이 있습니다. 당시 상태:";
 }
 
 /// Returns a number of problems in words.

@@ -197,7 +197,7 @@ pub enum StateChange {
     Uncordoned,
     /// A pod became the target of a disruption.
     Evicted,
-    /// A pod got its deletion timestamp.
+    /// An object got its deletion timestamp.
     Terminating,
 }
 

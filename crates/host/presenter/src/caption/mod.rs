@@ -20,7 +20,7 @@ use orrery_view::format::columns;
 use orrery_view::network::{NetworkView, RulesSync};
 use orrery_view::overview::Overview;
 use orrery_view::rollout::Rollouts;
-use orrery_view::stored::CommandEffects;
+use orrery_view::stored::{CommandEffects, Effect};
 use orrery_view::story::{ActivityEvent, Sentence, plain};
 use orrery_view::timebar::{Marker, MarkerKind};
 use orrery_view::walkthrough::StepContent;
@@ -286,9 +286,15 @@ impl Situation<'_> {
     fn state(self, pods: Option<&PodsState>) -> Option<Text> {
         let of_pods = || pods?.count.as_ref().map(worded);
         // A reader takes longer than a few seconds.
-        let of_command =
-            || self.command.filter(|_| !self.has_lesson && pods.is_none()).map(of_command);
+        let command = self.command.filter(|_| !self.has_lesson && pods.is_none());
+        let of_command = || command.filter(|it| !self.is_undone(it)).map(of_command);
         self.of_view().or_else(of_pods).or_else(of_command)
+    }
+
+    /// Returns whether all that a command has created is gone, as a Job is after its time to live.
+    fn is_undone(self, command: &CommandEffects) -> bool {
+        let created = command.with(&[Effect::Created]);
+        !created.is_empty() && created.iter().all(|id| self.cx.pictures.stored(id).is_none())
     }
 }
 

@@ -26,13 +26,18 @@ pub(super) fn event(
     }
 }
 
-/// Returns what a write did to a node or a pod.
+/// Returns what a write did to a node or a pod, or that it began any object's deletion.
 pub(super) fn state_change(write: &Record, cluster: &Cluster) -> Option<StateChange> {
     let (old, new) = both_versions(write, cluster)?;
     match (old.body(), new.body()) {
         (Body::Node(old), Body::Node(new)) => of_node(old, new),
-        _ => of_pod(old, new),
+        _ if old.get::<Pod>().is_some() => of_pod(old, new),
+        _ => begins_deletion(old, new).then_some(StateChange::Terminating),
     }
+}
+
+fn begins_deletion(old: &Object, new: &Object) -> bool {
+    !old.meta().is_deleting() && new.meta().is_deleting()
 }
 
 /// Returns the object before and after an update.
@@ -79,8 +84,7 @@ fn of_pod(old: &Object, new: &Object) -> Option<StateChange> {
     let after = new.get::<Pod>()?;
     let is_disrupted =
         |pod: &Pod| pod.condition("DisruptionTarget").is_some_and(|it| it.status == "True");
-    let is_deleted =
-        old.meta().deletion_timestamp.is_none() && new.meta().deletion_timestamp.is_some();
+    let is_deleted = begins_deletion(old, new);
     if is_disrupted(after) && (is_deleted || !is_disrupted(before)) {
         Some(StateChange::Evicted)
     } else if is_deleted {

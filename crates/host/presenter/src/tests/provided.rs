@@ -138,3 +138,26 @@ fn an_ingress_with_a_misspelt_backend_gets_the_guess_of_the_rule() {
     let details = details(&mut page);
     assert!(details.contains("Did you mean `storefront`"), "{details}");
 }
+
+#[test]
+fn a_job_that_has_outlived_its_ttl_is_said_to_be_deleted_and_not_stored() {
+    let mut page = Page::new();
+    let job = "{apiVersion: batch/v1, kind: Job, metadata: {name: once},
+        spec: {ttlSecondsAfterFinished: 15, template: {spec: {restartPolicy: Never,
+        containers: [{name: once, image: busybox, command: ['true']}]}}}}\n";
+    page.apply_text("app.yaml", job);
+    page.play(12);
+    let cluster = page.host.session.cluster();
+    let is_own = |it: &&orrery_api::Object| it.namespace() == "default";
+    let pod = crate::lookup::all_served(cluster, orrery_api::Resource::PODS).find(is_own);
+    let pod = pod.unwrap().name().to_owned();
+    let live = &mut page.host.derived.live;
+    live.played = live.latest().map(|it| it.narration.subject.clone());
+    page.play(40);
+    assert_eq!(plain(&page.headline.text[0]), "The cluster has no pods of yours.");
+
+    page.perform(Intent::Select(Some(Subject::Object(ObjectId::new("Pod", "default", &pod)))));
+    let chain = page.causes();
+    let is_deletion = |it: &String| it.ends_with("requested the deletion of Job once");
+    assert!(chain.iter().any(is_deletion), "{chain:#?}");
+}

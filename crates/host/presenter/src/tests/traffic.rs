@@ -211,7 +211,7 @@ fn a_replay_shows_before_and_after_and_leads_to_the_next_cause() {
         panic!("{next:?}")
     };
     let cause = &page.show_failure(number).cause[0];
-    assert_eq!(next.text, format!("Another cause remains. {cause}"));
+    assert_eq!(next.text, format!("A request failed for another reason. At that moment: {cause}"));
 }
 
 #[test]
