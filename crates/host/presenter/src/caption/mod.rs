@@ -287,12 +287,12 @@ impl Situation<'_> {
         let of_pods = || pods?.count.as_ref().map(worded);
         // A reader takes longer than a few seconds.
         let command = self.command.filter(|_| !self.has_lesson && pods.is_none());
-        let of_command = || command.filter(|it| !self.is_undone(it)).map(of_command);
+        let of_command = || command.filter(|it| !self.is_outdated(it)).map(of_command);
         self.of_view().or_else(of_pods).or_else(of_command)
     }
 
     /// Returns whether all that a command has created is gone, as a Job is after its time to live.
-    fn is_undone(self, command: &CommandEffects) -> bool {
+    fn is_outdated(self, command: &CommandEffects) -> bool {
         let created = command.with(&[Effect::Created]);
         !created.is_empty() && created.iter().all(|id| self.cx.pictures.stored(id).is_none())
     }

@@ -26,7 +26,7 @@ pub(super) fn event(
     }
 }
 
-/// Returns what a write did to a node or a pod, or that it began any object's deletion.
+/// Returns what a write did to a node or a pod, or that it began another object's deletion.
 pub(super) fn state_change(write: &Record, cluster: &Cluster) -> Option<StateChange> {
     let (old, new) = both_versions(write, cluster)?;
     match (old.body(), new.body()) {

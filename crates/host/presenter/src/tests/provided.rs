@@ -147,16 +147,14 @@ fn a_job_that_has_outlived_its_ttl_is_said_to_be_deleted_and_not_stored() {
         containers: [{name: once, image: busybox, command: ['true']}]}}}}\n";
     page.apply_text("app.yaml", job);
     page.play(12);
-    let cluster = page.host.session.cluster();
-    let is_own = |it: &&orrery_api::Object| it.namespace() == "default";
-    let pod = crate::lookup::all_served(cluster, orrery_api::Resource::PODS).find(is_own);
-    let pod = pod.unwrap().name().to_owned();
+    let pod = page.own_pods().next().unwrap().object();
+    // Once its story has played, the caption falls back on the command.
     let live = &mut page.host.derived.live;
     live.played = live.latest().map(|it| it.narration.subject.clone());
     page.play(40);
-    assert_eq!(plain(&page.headline.text[0]), "The cluster has no pods of yours.");
+    assert_eq!(page.sentence(), "The cluster has no pods of yours.");
 
-    page.perform(Intent::Select(Some(Subject::Object(ObjectId::new("Pod", "default", &pod)))));
+    page.perform(Intent::Select(Some(Subject::Object(pod))));
     let chain = page.causes();
     let is_deletion = |it: &String| it.ends_with("requested the deletion of Job once");
     assert!(chain.iter().any(is_deletion), "{chain:#?}");

@@ -55,8 +55,8 @@ impl<'a> ExecState<'a> {
         self.finish_call(name, is_builtin, result, call_site)
     }
 
-    /// Charges for a call's result, or names the call in its error. Apart from `eval_call`, this
-    /// takes no stack while a function recurses.
+    /// Charges for a call's result, or names the call in its error. It is a function of its own so
+    /// that its locals are not on the stack while `include` or `tpl` recurses.
     fn finish_call(
         &mut self,
         name: &str,
