@@ -26,6 +26,10 @@ use std::process::ExitCode;
 use libtest_mimic::{Arguments, Trial};
 use orrery::sim::SharedSort;
 
+/// The command's allocator, with which a simulation runs faster.
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
+
 fn main() -> ExitCode {
     let suites = [
         applications::trials(),

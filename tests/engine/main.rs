@@ -40,3 +40,7 @@ mod stress;
 mod tidy;
 mod traffic;
 mod wasm_cases;
+
+/// The command's allocator, with which a simulation runs faster.
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;

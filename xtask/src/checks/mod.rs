@@ -74,6 +74,10 @@ fn lint(_options: &Options, report: &mut Report) -> Result<()> {
     javascript::check()?;
     // The page is linted for wasm only, everything else natively only.
     native::lint(report)?;
+    if tools::is_ci() {
+        // There, the step `wasm` lints the page.
+        return Ok(());
+    }
     native::clippy(
         &["--target", tools::WASM_TARGET, "--package", "playground", "--all-targets"],
         report,

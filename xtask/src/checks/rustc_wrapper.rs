@@ -1,4 +1,4 @@
-//! Wraps rustc for the native tests, to do what a cargo profile cannot express.
+//! Wraps rustc for the tests, to do what a cargo profile cannot express.
 //!
 //! - It compiles unit tests without optimization. Hot crates are optimized for the simulations that
 //!   other crates' tests run, and their own tests take far longer to optimize than to run.
@@ -22,8 +22,14 @@ pub fn install(cargo: &mut Command) -> Result<()> {
     if tools::is_ci() {
         cargo.env("RUSTC_WORKSPACE_WRAPPER", tools::xtask()?).env(MARKER, "1");
     } else if env::var_os("RUSTC_WRAPPER").is_none() {
-        cargo.env("RUSTC_WRAPPER", tools::xtask()?).env(MARKER, "1");
+        install_for_all_crates(cargo)?;
     }
+    Ok(())
+}
+
+/// Makes `cargo` compile through xtask, and reuse what it has compiled without it.
+pub fn install_for_all_crates(cargo: &mut Command) -> Result<()> {
+    cargo.env("RUSTC_WRAPPER", tools::xtask()?).env(MARKER, "1");
     Ok(())
 }
 

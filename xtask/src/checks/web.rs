@@ -2,9 +2,9 @@
 
 use std::process::Command;
 
-use super::generators;
 use super::report::Report;
 use super::steps::Options;
+use super::{generators, rustc_wrapper};
 use crate::console::run;
 use crate::tools::Bindgen;
 use crate::{Result, files, tools, web};
@@ -29,6 +29,10 @@ pub fn unit_tests(options: &Options, _report: &mut Report) -> Result<()> {
     files::write(&capabilities, format!(r#"{{"goog:chromeOptions": {chrome}}}"#))?;
 
     let mut tests = tools::cargo();
+    if tools::is_ci() {
+        // Clippy compiles the tests, which saves `cargo clippy` checking Leptos once more.
+        rustc_wrapper::install_for_all_crates(&mut tests)?;
+    }
     // The shipped page's profile, in which Leptos is compiled anyway.
     tests.args(["test", "--target", tools::WASM_TARGET, "--profile", "page", "--lib"]);
     for setting in TEST_SETTINGS {

@@ -49,6 +49,7 @@ pub struct Survey {
     /// The problems, worst first.
     pub problems: Vec<Problem>,
     pub notes: Vec<String>,
+    has_objects: bool,
     is_partial: bool,
 }
 
@@ -58,15 +59,43 @@ pub fn survey(
     manifests: &mut Manifests,
     is_system: fn(&str, &str) -> bool,
 ) -> Option<Survey> {
+    let (mut survey, judged) = find_problems(ctx, manifests, is_system)?;
+    for note in judged.iter().flat_map(|object| unsimulated::notes(ctx, object)) {
+        push_new(&mut survey.notes, note);
+    }
+    survey.notes.extend(assumed_images(ctx, &judged));
+    survey.notes.extend(judged.iter().find_map(|it| assumed_probe(ctx, it)));
+    survey.notes.extend(judged.iter().find_map(|it| super::spread::unmeasured(ctx, it)));
+    survey.notes.truncate(LISTED_MAX);
+    survey.notes.extend(survey.is_partial.then(|| ctx.format(texts::IS_PARTIAL)));
+    let has_findings = !survey.problems.is_empty() || !survey.notes.is_empty();
+    (survey.has_objects || has_findings).then_some(survey)
+}
+
+/// Returns the problems of a survey, worst first, without the cost of its notes.
+pub fn problems(
+    ctx: Context<'_>,
+    manifests: &mut Manifests,
+    is_system: fn(&str, &str) -> bool,
+) -> Vec<Problem> {
+    find_problems(ctx, manifests, is_system).map_or_default(|(survey, _)| survey.problems)
+}
+
+/// Returns a survey that lacks the notes on options and images, and the objects that it judged.
+fn find_problems<'a>(
+    ctx: Context<'a>,
+    manifests: &mut Manifests,
+    is_system: fn(&str, &str) -> bool,
+) -> Option<(Survey, Vec<&'a Object>)> {
     let mut survey = Survey::default();
     let live = survey.find_objects(ctx, is_system);
     let mut refusals = manifests.refusals(ctx);
-    let is_empty = live.is_empty() && survey.workloads.is_empty();
+    survey.has_objects = !live.is_empty() || !survey.workloads.is_empty();
     if is_drill_unsolved(ctx.cluster) {
         survey.notes.push(ctx.format(DRILL));
-        return (!is_empty).then_some(survey);
+        return survey.has_objects.then_some((survey, Vec::new()));
     }
-    if is_empty && refusals.is_empty() {
+    if !survey.has_objects && refusals.is_empty() {
         return None;
     }
     let lacks = Lacks::find(ctx, &live, &mut refusals);
@@ -77,7 +106,7 @@ pub fn survey(
     }
     // What a refused file would need, or what its accepted half lacks, cannot be judged yet.
     if survey.problems.len() > known {
-        return Some(survey);
+        return Some((survey, Vec::new()));
     }
     survey.add_nodes(ctx);
     // The running command may be about to create what is missing.
@@ -101,16 +130,10 @@ pub fn survey(
         if let Some(found) = found.filter(|it| is_own(it) && !is_early) {
             survey.add(ctx, object, found);
         }
-        unsimulated::notes(ctx, object).into_iter().for_each(|it| push_new(&mut survey.notes, it));
     }
     survey.problems.extend(list.map(Problem::general));
     survey.problems.shared_sort_by_key(|it| it.diagnosis.state == State::NotReady);
-    survey.notes.extend(assumed_images(ctx, &live));
-    survey.notes.extend(live.iter().find_map(|it| assumed_probe(ctx, it)));
-    survey.notes.extend(live.iter().find_map(|it| super::spread::unmeasured(ctx, it)));
-    survey.notes.truncate(LISTED_MAX);
-    survey.notes.extend(survey.is_partial.then(|| ctx.format(texts::IS_PARTIAL)));
-    (!is_empty || !survey.problems.is_empty() || !survey.notes.is_empty()).then_some(survey)
+    Some((survey, live))
 }
 
 /// Names the images that run although nothing is known of them.

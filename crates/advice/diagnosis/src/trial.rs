@@ -11,7 +11,7 @@ use orrery_lang::{Lang, Message};
 use orrery_sim::{Duration, Time};
 use orrery_terminal::{RunState, ShellAction};
 
-use super::application::survey;
+use super::application::problems;
 use super::applied::Manifests;
 use super::{Context, Diagnosis, ObjectRef, callees, workload};
 
@@ -148,8 +148,9 @@ impl Trial {
         };
         match subject {
             Some(subject) => fault_of(ctx, subject).as_ref().is_some_and(is_it),
-            None => survey(ctx, &mut Manifests::default(), self.is_system)
-                .is_some_and(|it| it.problems.iter().any(|it| is_it(&it.diagnosis))),
+            None => problems(ctx, &mut Manifests::default(), self.is_system)
+                .iter()
+                .any(|it| is_it(&it.diagnosis)),
         }
     }
 

@@ -24,7 +24,7 @@ use orrery_view::editor::FileView;
 
 use orrery_view::subject::is_system;
 
-use orrery_diagnosis::application::survey;
+use orrery_diagnosis::application::problems;
 use orrery_diagnosis::{Context, applied};
 
 /// Number of frames that a panel stays cached while playing.
@@ -91,7 +91,7 @@ impl Panels {
         }
         let mut first = |lang: Lang| {
             let ctx = Context { cluster, session: Some(session), lang, is_brief: true };
-            survey(ctx, &mut self.manifests, is_system)?.problems.into_iter().next()
+            problems(ctx, &mut self.manifests, is_system).into_iter().next()
         };
         let worst = first(Lang::En).and_then(|english| {
             Some(WorstProblem {

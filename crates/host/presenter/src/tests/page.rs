@@ -1,6 +1,7 @@
 //! The fake page that the tests share.
 
 use orrery_i18n::story;
+use orrery_protocol::host::Slice;
 use orrery_ui_model::panel::Panel;
 use orrery_ui_model::shells::ShellInput;
 use orrery_view::beat::Motion;
@@ -10,6 +11,13 @@ use orrery_view::pod_card::{CloseUp, PodCardView};
 use orrery_view::story::{Narration, StoryView};
 
 use super::*;
+
+/// The command's allocator, with which a simulation runs faster.
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
+
+/// The number of slices of work in a frame. A browser fits about as many into one.
+const SLICES_PER_FRAME: usize = 8;
 
 /// A fake page that stores the changes it receives.
 pub(super) struct Page<H = Presenter> {
@@ -149,10 +157,22 @@ impl<H: Host> Page<H> {
 
     /// Runs the host until idle.
     pub(super) fn work(&mut self) {
-        while self.host.run(Duration::ZERO).has_more_work() {
+        while self.work_for_a_frame().has_more_work() {
             self.drain();
         }
         self.drain();
+    }
+
+    /// Runs the slices of one frame, and returns the last.
+    fn work_for_a_frame(&mut self) -> Slice {
+        let mut slice = self.host.run(Duration::ZERO);
+        for _ in 1..SLICES_PER_FRAME {
+            if !slice.busy {
+                break;
+            }
+            slice = self.host.run(Duration::ZERO);
+        }
+        slice
     }
 
     pub(super) fn perform(&mut self, intent: Intent) {

@@ -32,9 +32,8 @@ const DISCOVERY_FAILED: (&str, &str) = ("etcdmain/etcd.go:183", "discovery faile
 
 /// Returns a named list from flags.txt with `+` includes expanded; empty for an unknown name.
 fn named_list(list: &str) -> Vec<&'static str> {
-    let is_list_line = |line: &&str| line.split_once(':').is_some_and(|(name, _)| name == list);
-    let line = FLAGS.lines().find(is_list_line).and_then(|line| line.split_once(':'));
-    let names = line.into_iter().flat_map(|(_, names)| names.split_whitespace());
+    let line = FLAGS.lines().find_map(|line| line.strip_prefix(list)?.strip_prefix(':'));
+    let names = line.into_iter().flat_map(str::split_ascii_whitespace);
     let all = names.flat_map(|name| match name.strip_prefix('+') {
         Some(other) => named_list(other),
         None => vec![name],
