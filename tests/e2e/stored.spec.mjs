@@ -24,7 +24,7 @@ const places = (page) =>
 
 test("etcd shows what each command reads, stores, deletes or is refused", () =>
   playground.visit({ size: sizes.laptop }, async (page) => {
-    await see(page, ".stored", "No app of yours yet.");
+    await see(page, ".stored", "No app of yours is here.");
     await ready(page);
     for (const [command, label, drawn] of [
       ["get nodes", "read 6 Nodes", "node-3"],

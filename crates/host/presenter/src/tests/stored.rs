@@ -100,7 +100,7 @@ fn the_last_command_follows_rewinding_and_branches() {
     page.run("touch note; kubectl delete ns a");
     assert_eq!(label(&page), "404 not found");
     page.perform(Intent::Branch(BranchId(0)));
-    assert_eq!(label(&page), "1 stored");
+    assert_eq!(label(&page), "wrote 1 object");
     page.send(Intent::Fault(Fault::StopHost("node-1".into())));
     assert_eq!(label(&page), "");
 }
@@ -124,7 +124,7 @@ fn an_apply_is_never_shown_as_refused_on_its_way() {
         labels.push(label(&page));
     }
     labels.dedup();
-    assert_eq!(labels, ["", "request", "1 stored"]);
+    assert_eq!(labels, ["", "request", "wrote 1 object"]);
 }
 
 #[test]
@@ -135,7 +135,7 @@ fn a_challenge_shows_neither_its_set_up_nor_its_cause() {
     assert_eq!(trouble, Some(Trouble::Unschedulable(1, "Pending".into())));
     let script = "nodes 1\n$ kubectl create ns secret\n";
     page.open(script);
-    assert_eq!(label(&page), "1 stored");
+    assert_eq!(label(&page), "wrote 1 object");
     let start = page.host.session.runs().newest_first().find_map(|run| run.start).unwrap();
     page.host.console.hide_through(start);
     page.play(1);

@@ -4,7 +4,7 @@ crate::texts! {
     created(objects: &str) = "created {objects}", "{objects}{을} 만들었습니다";
     deleted(objects: &str) = "deleted {objects}", "{objects}{을} 삭제했습니다";
     evicted(objects: &str) = "evicted {objects}", "{objects}{을} 축출했습니다";
-    removed(objects: &str) = "removed {objects} from etcd", "{objects}{을} etcd에서 지웠습니다";
+    removed(objects: &str) = "had {objects} removed from etcd", "{objects}{을} etcd에서 지우도록 요청했습니다";
     updated(objects: &str) = "changed {objects}", "{objects}{을} 변경했습니다";
     scaled(objects: &str, from: u32, to: u32) =
         "scaled {objects} from {from} to `{to}`", "{objects}의 레플리카를 {from}개에서 `{to}개`로 바꿨습니다";

@@ -57,9 +57,10 @@ texts! {
     partly_refused(objects: &str, request: &str, reason: &str) =
         "The API server accepted changes to {objects}, but not {request} ({reason}).",
         "API 서버가 {objects}의 변경은 받아들였지만 {request}{은} 실패했습니다({reason}).";
-    count_stored(count: &str) = "{count} stored", "{count}개 저장";
-    count_changed(count: &str) = "{count} changed", "{count}개 변경";
-    count_deleted(count: &str) = "{count} deleted", "{count}개 삭제";
+    count_stored(count: &str) = "wrote {count}", "{count}개 저장";
+    objects_stored(objects: &str) = "wrote {objects}", "{objects} 저장";
+    count_changed(count: &str) = "changed {count}", "{count}개 변경";
+    count_deleted(count: &str) = "deleted {count}", "{count}개 삭제";
     count_read(count: &str) = "read {count}", "{count}개 조회";
     kind_read(objects: &str) = "read {objects}", "{objects} 조회";
     NONE_FOUND = "none found", "결과 없음";
@@ -172,7 +173,11 @@ pub fn pill(command: &CommandEffects, lang: Lang) -> String {
     let fits = |text: &str| columns(text) <= PILL_COLUMNS_MAX;
     let message = match (&command.refusal, &command.query) {
         (Some(refusal), _) => return reason(refusal, lang),
-        _ if has(Effect::Created) && !has(Effect::Deleted) => count_stored(&count(&WRITES)),
+        _ if has(Effect::Created) && !has(Effect::Deleted) => {
+            let written = count_of(command.with(&WRITES).len(), OBJECT[lang], lang);
+            let named = Some(objects_stored(&written)).filter(|it| fits(&it.text(lang)));
+            named.filter(|_| !command.is_partial).unwrap_or(count_stored(&count(&WRITES)))
+        }
         _ if has(Effect::Created) || has(Effect::Changed) => count_changed(&count(&WRITES)),
         _ if has(Effect::Deleted) => count_deleted(&count(&WRITES)),
         _ if has(Effect::DryRun) => effect_name(Effect::DryRun).into(),

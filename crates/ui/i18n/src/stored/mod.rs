@@ -20,7 +20,7 @@ texts! {
     YOUR_APP = "your app", "내 앱";
     KEEPS_COPIES = "keeps copies", "파드 수 유지";
     PODS = "Pods", "파드";
-    NO_APP_YET = "No app of yours yet.", "아직 내 앱이 없습니다.";
+    NO_APP_YET = "No app of yours is here.", "내 앱이 없습니다.";
     HOW_APPS_ARE_STORED = "Most apps are stored like this.", "앱은 보통 이렇게 저장됩니다.";
     OPEN_OBJECTS = "open Objects", "오브젝트 화면 열기";
     ADDONS = "add-ons", "애드온";
