@@ -26,13 +26,14 @@ pub(super) fn event(
     }
 }
 
-/// Returns what a write did to a node or a pod, or that it began another object's deletion.
+/// Returns what a write did to a node or a pod, or that it began an object's deletion.
 pub(super) fn state_change(write: &Record, cluster: &Cluster) -> Option<StateChange> {
     let (old, new) = both_versions(write, cluster)?;
     match (old.body(), new.body()) {
-        (Body::Node(old), Body::Node(new)) => of_node(old, new),
         _ if old.get::<Pod>().is_some() => of_pod(old, new),
-        _ => begins_deletion(old, new).then_some(StateChange::Terminating),
+        _ if begins_deletion(old, new) => Some(StateChange::Terminating),
+        (Body::Node(old), Body::Node(new)) => of_node(old, new),
+        _ => None,
     }
 }
 

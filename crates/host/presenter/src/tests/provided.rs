@@ -159,3 +159,13 @@ fn a_job_that_has_outlived_its_ttl_is_said_to_be_deleted_and_not_stored() {
     let is_deletion = |it: &String| it.ends_with("requested the deletion of Job once");
     assert!(chain.iter().any(is_deletion), "{chain:#?}");
 }
+
+#[test]
+fn the_deletion_of_a_node_with_a_finalizer_is_not_called_an_update() {
+    let mut page = Page::new();
+    page.run(r#"kubectl patch node node-3 -p '{"metadata":{"finalizers":["example.com/hold"]}}'"#);
+    page.run("kubectl delete node node-3 --wait=false");
+    page.perform(Intent::Select(Some(ObjectId::new("Node", "", "node-3").into())));
+    let causes = format!("{:?}", page.details().causes);
+    assert!(causes.contains("Terminating"), "{:?}", page.causes());
+}
