@@ -14,7 +14,7 @@ use super::applied::{self, Manifests, Refusal};
 use super::lacks::Lacks;
 use super::{
     Context, Diagnosis, ObjectRef, Remedy, State, Topic, callees, is_drill_unsolved, node,
-    push_new, unsimulated, workload,
+    placeholders, push_new, unsimulated, workload,
 };
 
 /// Maximum number of objects of one kind that are searched for the user's own.
@@ -63,6 +63,7 @@ pub fn survey(
     for note in judged.iter().flat_map(|object| unsimulated::notes(ctx, object)) {
         push_new(&mut survey.notes, note);
     }
+    survey.notes.extend(judged.iter().find_map(|it| read_placeholder(ctx, it)));
     survey.notes.extend(assumed_images(ctx, &judged));
     survey.notes.extend(judged.iter().find_map(|it| assumed_probe(ctx, it)));
     survey.notes.extend(judged.iter().find_map(|it| super::spread::unmeasured(ctx, it)));
@@ -134,6 +135,13 @@ fn find_problems<'a>(
     survey.problems.extend(list.map(Problem::general));
     survey.problems.shared_sort_by_key(|it| it.diagnosis.state == State::NotReady);
     Some((survey, live))
+}
+
+/// Names a ConfigMap or a Secret without whose real values a workload may look well.
+fn read_placeholder(ctx: Context<'_>, workload: &Object) -> Option<String> {
+    let value = workload.to_value();
+    let named = placeholders::read_by(ctx, workload.namespace(), super::lacks::pod_spec(&value))?;
+    Some(ctx.format(texts::reads_placeholder(workload.name(), &named)))
 }
 
 /// Names the images that run although nothing is known of them.

@@ -18,13 +18,15 @@ use super::{
 const NEEDS_MAX: usize = 40;
 /// Maximum number of needs that are named as possible typos.
 const TYPOS_MAX: usize = 3;
+/// Maximum number of objects that are named for one add-on.
+const USERS_MAX: usize = 3;
 
 /// One thing that the cluster lacks.
 #[derive(Default)]
 pub(crate) struct Need {
     pub label: String,
-    /// Its label if other objects need it too.
-    pub shared_label: Option<String>,
+    /// The objects for which an add-on is needed, each with its kind.
+    pub users: Vec<String>,
     /// The command line that adds it.
     pub line: String,
     /// The manifests of the example library that the line reads.
@@ -44,6 +46,16 @@ pub(crate) struct Need {
 impl Need {
     pub(crate) fn new(label: String, line: String, faults: Vec<Diagnosis>) -> Self {
         Self { label, line, faults, ..Self::default() }
+    }
+
+    /// Returns its line in a list.
+    pub(crate) fn text(&self, ctx: Context<'_>) -> String {
+        let mut users: Vec<&str> = self.users.iter().take(USERS_MAX).map(String::as_str).collect();
+        users.extend((self.users.len() > USERS_MAX).then_some("…"));
+        match users[..] {
+            [] => self.label.clone(),
+            _ => ctx.format(texts::addon_for(&self.label, &users.join(", "))),
+        }
     }
 }
 
@@ -98,9 +110,7 @@ impl Lacks {
 
     fn add(&mut self, need: Need) {
         if let Some(known) = self.needs.iter_mut().find(|it| it.line == need.line) {
-            if let Some(shared) = known.shared_label.take_if(|_| known.label != need.label) {
-                known.label = shared;
-            }
+            need.users.into_iter().for_each(|it| super::push_new(&mut known.users, it));
             known.faults.extend(need.faults);
             known.patches.extend(need.patches);
             known.edits.extend(need.edits);
@@ -142,7 +152,7 @@ impl Lacks {
         }
         let fix =
             if self.repeats.is_empty() { texts::PROVIDES } else { texts::PROVIDES_AND_REPEATS };
-        found.placeholders = self.needs.iter().map(|it| it.label.clone()).collect();
+        found.placeholders = self.needs.iter().map(|it| it.text(ctx)).collect();
         let retries: Vec<String> =
             live.iter().filter_map(|it| creation::retry_command(ctx, it)).collect();
         let remedy = remedy(&self.needs, &self.repeats, &retries);

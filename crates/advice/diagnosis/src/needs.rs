@@ -68,7 +68,7 @@ pub(crate) fn diagnose(ctx: Context<'_>, object: &Object) -> Option<Diagnosis> {
     if !can_install(ctx) {
         return Some(found.clone());
     }
-    let labels: Vec<&str> = needs.iter().map(|it| it.label.as_str()).collect();
+    let labels: Vec<String> = needs.iter().map(|it| it.text(ctx)).collect();
     let fix = format!("{} {} {}", found.fix, ctx.format(application::PROVIDES), labels.join("; "));
     Some(found.clone().fix(&fix).remedy(remedy))
 }
@@ -115,9 +115,8 @@ fn install(ctx: Context<'_>, addon: &Addon, document: &Value, fault: Fault) -> N
 fn need(ctx: Context<'_>, what: &str, document: &Value, line: String, fault: Fault) -> Need {
     let kind = orrery_lang::kind_name(document.at("kind").text(), ctx.lang);
     let name = document.at("metadata").at("name").text();
-    let label = ctx.format(application::addon_for(what, kind, name));
-    let shared_label = Some(ctx.format(application::addon_for_several(what, kind, name)));
-    Need { shared_label, ..Need::new(label, line, vec![ctx.diagnosis(fault)]) }
+    let users = vec![format!("{kind} `{name}`")];
+    Need { users, ..Need::new(what.to_owned(), line, vec![ctx.diagnosis(fault)]) }
 }
 
 fn has_metallb(ctx: Context<'_>) -> bool {

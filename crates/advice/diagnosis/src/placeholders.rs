@@ -69,6 +69,9 @@ impl<'a> Placeholders<'a> {
     pub(crate) fn needs(&self) -> impl Iterator<Item = Need> {
         self.missing.iter().map(|it| {
             let label = match it.resource.info().kind {
+                _ if matches!(it.content, Content::Registry(_)) => {
+                    self.ctx.format(application::pull_secret(&it.name))
+                }
                 kind @ ("ConfigMap" | "Secret") => {
                     self.ctx.format(application::with_dummies(kind, &it.name))
                 }
@@ -356,6 +359,14 @@ impl<'a> Placeholders<'a> {
 fn is_valid(text: &str) -> bool {
     let is_allowed = |c: char| c.is_ascii_alphanumeric() || "-_.".contains(c);
     (1..=253).contains(&text.len()) && !text.starts_with('-') && text.chars().all(is_allowed)
+}
+
+/// Returns a placeholder that the pods of this spec read, as `configmap/NAME`.
+pub(crate) fn read_by(ctx: Context<'_>, namespace: &str, spec: &Value) -> Option<String> {
+    let read = references::required_config(spec);
+    let mut objects = read.iter().filter_map(|at| ctx.get(at.resource, namespace, at.name));
+    let placeholder = objects.find(|it| is_placeholder(it))?;
+    Some(format!("{}/{}", placeholder.resource().info().singular, placeholder.name()))
 }
 
 /// Returns whether a ConfigMap or a Secret has no value but the placeholder.

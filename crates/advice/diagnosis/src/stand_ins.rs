@@ -2,7 +2,6 @@
 
 use orrery_api::types::Pod;
 use orrery_api::{Fields, Object, Resource, Value, volumes};
-use orrery_app::references::required_config;
 use orrery_app::{Template, template_path};
 use orrery_lang::Texts;
 
@@ -99,11 +98,7 @@ pub(crate) fn program(ctx: Context<'_>, it: PodContainer<'_>, code: i32) -> Opti
     *spec.entry("volumes") = it.pod.spec.volumes.iter().filter(is_mounted).cloned().collect();
     *spec.entry("containers") = vec![own].into();
     *spec.entry("initContainers") = Value::Null;
-    let read = required_config(&spec);
-    let mut objects =
-        read.iter().filter_map(|at| ctx.get(at.resource, it.object.namespace(), at.name));
-    let placeholder = objects.find(|it| placeholders::is_placeholder(it))?;
-    let named = format!("{}/{}", placeholder.resource().info().singular, placeholder.name());
+    let named = placeholders::read_by(ctx, it.object.namespace(), &spec)?;
     let fault = texts::exit_with_placeholder(it.noun(ctx), &it.spec.name, code, &named);
 
     let owner = ctx.top_owner(it.object);

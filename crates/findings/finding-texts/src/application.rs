@@ -17,6 +17,9 @@ crate::texts! {
     assumed_probe(probe: &str, workload: &str, program: &str) =
         "The {probe} of `{workload}` runs `{program}`, which Orrery does not know and assumes to succeed. If the image lacks it, the probe fails on a real cluster.",
         "`{workload}`의 {probe}가 실행하는 `{program}`{은} Orrery가 모르는 프로그램이어서 성공한다고 가정합니다. 이미지에 없다면 실제 클러스터에서는 프로브가 실패합니다.";
+    reads_placeholder(workload: &str, object: &str) =
+        "`{workload}` reads `{object}`, which is empty or a placeholder. The calls that its real values would configure are missing here.",
+        "`{workload}`{이} 읽는 `{object}`{은} 비어 있거나 더미입니다. 실제 값으로 설정되는 호출은 여기에 나타나지 않습니다.";
     IS_PARTIAL = "Orrery examined only a part of this cluster. Select an object to examine it.",
         "클러스터의 일부만 검사했습니다. 다른 오브젝트는 선택하면 검사합니다.";
     CONTROL_PLANE_DOWN = "The pods that are running keep running.", "이미 실행 중인 파드는 계속 동작합니다.";
@@ -82,9 +85,9 @@ crate::texts! {
         "버튼을 누르면 아래 항목을 추가하고 명령을 다시 실행합니다.";
     with_dummies(kind: &str, name: &str) = "{kind} `{name}`, as a placeholder", "{kind} `{name}`(더미)";
     volume_for(claim: &str) = "PersistentVolume for claim `{claim}`", "PVC `{claim}`에 쓸 퍼시스턴트볼륨";
-    addon_for(addon: &str, kind: &str, name: &str) = "{addon}, for {kind} `{name}`", "{kind} `{name}`에 필요한 {addon}";
-    addon_for_several(addon: &str, kind: &str, name: &str) =
-        "{addon}, for {kind} `{name}` and others", "{kind} `{name}` 등에 필요한 {addon}";
+    addon_for(addon: &str, objects: &str) = "{addon}, for {objects}", "{objects}에 필요한 {addon}";
+    pull_secret(name: &str) = "Secret `{name}`, as a placeholder. Only a private image needs it",
+        "Secret `{name}`(더미. 비공개 이미지를 받을 때만 필요함)";
     class_served_by_nginx(class: &str) = "IngressClass `{class}`, with ingress-nginx in place of its own controller",
         "IngressClass `{class}`. 원래 컨트롤러 대신 ingress-nginx가 처리";
     class_set(ingress: &str, class: &str) = "A change of Ingress `{ingress}`: its class becomes `{class}`",
@@ -92,7 +95,8 @@ crate::texts! {
     class_replaced(ingress: &str, old: &str, class: &str) =
         "A change of Ingress `{ingress}`: class `{class}` in place of `{old}`, whose controller is not here",
         "인그레스 `{ingress}` 변경: 컨트롤러가 없는 `{old}` 대신 `{class}` 클래스 사용";
-    node_labels(labels: &str) = "Node label `{labels}`", "노드 레이블 `{labels}`";
+    node_labels(labels: &str) = "Node label `{labels}`. Its nodes are cordoned until all have it",
+        "노드 레이블 `{labels}`(모두 붙일 때까지 해당 노드를 cordon함)";
     built_image(image: &str) = "Image `{image}`, assuming that you built it. If not, check its spelling",
         "이미지 `{image}`(직접 빌드했다고 가정합니다. 아니라면 철자를 확인하세요)";
     stand_in_for(image: &str) = "A stand-in for image `{image}`, also in your file",
@@ -105,9 +109,10 @@ crate::texts! {
         "`{address}`{을} `{workload}`에 연결하는 서비스";
     WITH_PULL_POLICY = ". Your file gets `imagePullPolicy: IfNotPresent`",
         ". 파일에 `imagePullPolicy: IfNotPresent`를 넣습니다";
-    ZONES = "Zone labels on the nodes", "노드의 영역 레이블";
-    ZONES_AND_OUTAGE = "Zone labels on the nodes. The pods are recreated, which is a short outage",
-        "노드의 영역 레이블(파드를 다시 만들므로 서비스가 잠시 중단됨)";
+    ZONES = "Zone labels on the nodes, which are cordoned until all have one",
+        "노드의 영역 레이블(모두 붙일 때까지 노드를 cordon함)";
+    ZONES_AND_OUTAGE = "Zone labels on the nodes, which are cordoned until all have one. The pods are recreated, which is a short outage",
+        "노드의 영역 레이블(모두 붙일 때까지 노드를 cordon함. 파드를 다시 만들므로 서비스가 잠시 중단됨)";
 
     NEXT = "Try next", "다음에 해 볼 것";
     SAME_IMAGE = "The workload already has this image. Enter another tag or image.",

@@ -96,8 +96,8 @@ fn all_that_the_cluster_lacks_is_one_problem_from_the_start() {
     let Block::Problem(_, list) = page.application().blocks.remove(2) else { panic!() };
     let expected = [
         "PersistentVolume for claim `data`",
-        "Node label `pool=a`",
-        "Node label `pool=b`",
+        "Node label `pool=a`. Its nodes are cordoned until all have it",
+        "Node label `pool=b`. Its nodes are cordoned until all have it",
         "ingress-nginx, for Ingress `site`",
         "MetalLB, for Ingress `site`",
     ];

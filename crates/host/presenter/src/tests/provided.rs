@@ -116,14 +116,14 @@ fn a_refusal_asks_only_for_another_apply_once_the_file_is_correct() {
 }
 
 #[test]
-fn an_add_on_that_two_services_need_says_so() {
+fn an_add_on_names_the_objects_that_need_it() {
     let mut page = applied(&pod("labels: {app: web}", "image: nginx", ""));
     for name in ["a", "b"] {
         page.run_for(
             &format!("kubectl expose pod web --name={name} --port=80 --type=LoadBalancer"),
             5,
         );
-        assert_eq!(details(&mut page).contains("`a` and others"), name == "b");
+        assert_eq!(details(&mut page).contains("for Service `a`, Service `b`"), name == "b");
     }
 }
 
@@ -168,4 +168,19 @@ fn the_deletion_of_a_node_with_a_finalizer_is_not_called_an_update() {
     page.perform(Intent::Select(Some(ObjectId::new("Node", "", "node-3").into())));
     let causes = format!("{:?}", page.details().causes);
     assert!(causes.contains("Terminating"), "{:?}", page.causes());
+}
+
+#[test]
+fn a_pull_secret_is_listed_as_needed_only_for_a_private_image() {
+    let mut page = applied(&pod("", "image: nginx", "imagePullSecrets: [{name: hub}]"));
+    assert!(details(&mut page).contains("`hub`, as a placeholder. Only a private image needs it"));
+}
+
+#[test]
+fn a_workload_that_reads_a_placeholder_gets_a_note() {
+    let mut page = applied(&pod("", "image: nginx, envFrom: [{configMapRef: {name: urls}}]", ""));
+    page.run_for("kubectl create configmap urls", 20);
+    assert!(details(&mut page).contains("`web` reads `configmap/urls`, which is empty or a"));
+    page.run_for(r#"kubectl patch configmap urls -p '{"data":{"API":"http://api"}}'"#, 1);
+    assert!(!details(&mut page).contains("configmap/urls"));
 }
