@@ -214,6 +214,10 @@ fn fix(findings: &Findings, workload: Option<&Object>) -> (Texts, Option<(Change
         {
             return (texts::FIX_SLEEP, change(container, ("lifecycle", sleep), texts::ADD_SLEEP));
         }
+        // With a probe, the Service would have no endpoint instead, and for longer.
+        (Cause::NotListeningYet, _) if workload.is_some_and(|it| is_first_pod(findings, it)) => {
+            texts::FIX_FIRST_START
+        }
         (Cause::NotListeningYet, _) if own(&["readinessProbe"]).is_none() => {
             let probe = probe(findings, &own(&[]).unwrap_or_default());
             return (
@@ -298,6 +302,18 @@ fn sleep(findings: &Findings) -> Option<Value> {
     let pod = findings.pod.as_ref()?.to_value();
     let grace = pod.at_path(&["spec", "terminationGracePeriodSeconds"]).as_int().unwrap_or(30);
     (seconds < grace).then(|| Value::map([("preStop", advice::sleep_hook(seconds))]))
+}
+
+/// Returns whether the failed pod came with its workload, and is starting for the first time.
+fn is_first_pod(findings: &Findings, workload: &Object) -> bool {
+    /// The seconds in which a new workload's pods are created.
+    const CREATION_SECONDS: i64 = 2;
+    let created = |it: &Object| it.meta().creation_timestamp.map_or(0, |time| time.0);
+    findings.is_starting()
+        && findings
+            .pod
+            .as_ref()
+            .is_some_and(|it| created(it) - created(workload) <= CREATION_SECONDS)
 }
 
 /// Returns a readiness probe for the port of a container at which the request failed.

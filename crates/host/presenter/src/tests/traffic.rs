@@ -241,6 +241,17 @@ fn a_probe_and_a_strategy_are_offered_where_they_fix_it() {
 }
 
 #[test]
+fn no_probe_is_offered_while_the_first_pods_start() {
+    let mut page = Page::new();
+    page.apply_text("web.yaml", &manifest("orrery.sim/startup: 10s", ""));
+    page.run("kubectl expose deployment web --port=80 --target-port=8080");
+    page.run_for("traffic start web", 30);
+    let failure = page.show_failure(page.latest(Cause::NotListeningYet));
+    assert!(failure.change.is_none(), "{failure:#?}");
+    assert!(format!("{failure:?}").contains("The workload is new"), "{failure:#?}");
+}
+
+#[test]
 fn the_switch_creates_a_missing_service_and_a_patch_stands_in_for_a_manifest() {
     let mut page = Page::new();
     assert_eq!(page.traffic.view.targets, []);
