@@ -11,7 +11,7 @@ use crate::dom;
 use crate::panel::application::broken_spread;
 use crate::panel::panel_memo;
 use crate::text::t;
-use orrery_i18n::spread as texts;
+use orrery_i18n::{Texts, spread as texts};
 use orrery_ui_model::panel::{Block, Topic};
 use orrery_ui_model::spread::{HEIGHT, WIDTH, draw};
 use orrery_view::spread::{Reason, Spread};
@@ -65,14 +65,22 @@ fn explanation(cx: SpreadContext, mut spread: Spread) -> AnyView {
         spread.domains.iter().map(|it| format!("{}: {}", it.name, it.pods)).collect();
     // Without the earlier picture, the lines below the names stay empty.
     let height = if spread.before.is_some() { HEIGHT } else { HEIGHT - 14.0 };
-    let reason = |Reason { pods, text }: &Reason| {
-        view! { <li><b>{texts::pods(*pods).text(lang)}</b>" "{text.clone()}</li> }
+    let (filters, scores): (Vec<&Reason>, Vec<&Reason>) =
+        spread.reasons.iter().partition(|it| it.is_filter);
+    let all: u32 = scores.iter().map(|it| it.pods).sum();
+    let reason = |Reason { pods, text, .. }: &Reason| {
+        view! { <dd><b>{texts::pods(*pods, all).text(lang)}</b>{text.clone()}</dd> }
     };
+    let group = |(title, reasons): (Texts, Vec<&Reason>)| {
+        let title = (!reasons.is_empty()).then(|| view! { <dt>{title[lang]}</dt> });
+        (title, reasons.into_iter().map(reason).collect_view())
+    };
+    let groups = [(texts::FILTERS, filters), (texts::SCORES, scores)];
     view! {
         <div class="drawing spread__stacks" role="img" aria-label=label.join(", ")>
             <svg viewBox=format!("0 0 {WIDTH} {height}") inner_html=draw(&spread, lang)></svg>
         </div>
-        <ul class="spread__reasons">{spread.reasons.iter().map(reason).collect_view()}</ul>
+        <dl class="spread__reasons">{groups.into_iter().map(group).collect_view()}</dl>
     }
     .into_any()
 }

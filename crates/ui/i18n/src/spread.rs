@@ -15,11 +15,13 @@ texts! {
         "skew: {most} − {fewest} = {skew}, but maxSkew is {allowed}",
         "편차 {most} − {fewest} = {skew}, maxSkew는 {allowed}";
     left_out(count: usize) = "{count} more are not drawn", "{count}곳은 생략";
-    pods(count: u32) = "{count} ×", "{count}개";
+    pods(count: u32, all: u32) = "{count} of {all}", "{all}개 중 {count}개";
+    FILTERS = "Pods that could not go to every worker", "갈 수 없는 워커 노드가 있던 파드";
+    SCORES = "How each pod’s node was chosen", "각 파드의 노드를 정한 이유";
     BY_CONSTRAINT = "a spread constraint ruled nodes out", "분산 제약 조건이 일부 노드를 제외";
     BY_NODE_AFFINITY = "a node selector or affinity ruled nodes out", "노드 셀렉터나 어피니티가 일부 노드를 제외";
     BY_POD_AFFINITY = "pod affinity or anti-affinity ruled nodes out", "파드 어피니티나 안티어피니티가 일부 노드를 제외";
-    BY_TAINT = "a taint ruled nodes out, as a master’s does", "테인트가 일부 노드(마스터 등)를 제외";
+    BY_TAINT = "a taint ruled nodes out", "테인트가 일부 노드를 제외";
     BY_CORDON = "a node was cordoned", "cordon된 노드를 제외";
     BY_ROOM = "some nodes had no room", "여유 리소스가 없는 노드를 제외";
     BY_OTHER = "volumes, ports or devices ruled nodes out", "볼륨, 포트, 장치 조건이 일부 노드를 제외";
@@ -29,7 +31,10 @@ texts! {
     EMPTIEST = "the score for free CPU and memory won", "CPU와 메모리 여유가 큰 쪽이 점수에서 앞섬";
     BALANCED = "the score for even use of CPU and memory won", "CPU와 메모리를 고르게 쓰는 쪽이 점수에서 앞섬";
     HAD_IMAGE = "the score for having the image won", "이미지를 이미 가진 쪽이 점수에서 앞섬";
-    PREFERRED = "the score for a preference won", "선호 조건에 맞는 쪽이 점수에서 앞섬";
+    POD_AFFINITY = "the score for pod affinity or anti-affinity won", "파드 어피니티나 안티어피니티 점수에서 앞섬";
+    NODE_AFFINITY = "the score for node affinity won", "노드 어피니티 점수에서 앞섬";
+    SOFT_TAINT = "the score for fewer PreferNoSchedule taints won", "PreferNoSchedule 테인트가 적은 쪽이 점수에서 앞섬";
+    OTHER_SCORE = "another score won", "그 밖의 점수에서 앞섬";
     UNKNOWN = "no decision of the scheduler is on record", "스케줄러의 결정 기록이 없음";
     RUN_AGAIN = "Run it 20 times", "20번 다시 실행";
     SAME_COMMANDS = "Your commands, with 20 other seeds", "같은 명령을 다른 시드 20개로 실행";

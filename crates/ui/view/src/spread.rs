@@ -40,6 +40,8 @@ pub struct Reason {
     /// The number of pods for which it mattered.
     pub pods: u32,
     pub text: String,
+    /// Whether it ruled nodes out. Of the other reasons, each pod has exactly one.
+    pub is_filter: bool,
 }
 
 /// One run with another seed.

@@ -76,8 +76,23 @@ fn rejection_message(rejection: &explain::Refused) -> Bilingual<SmolStr> {
 
 /// Returns the factor that put `chosen` ahead of the runner-up.
 pub(crate) fn deciding_factor(decision: &explain::Decision, chosen: &str) -> Deciding {
+    match leading_plugin(decision, chosen) {
+        Err(without_lead) => without_lead,
+        Ok("PodTopologySpread") => Deciding::Spread,
+        Ok("NodeResourcesBalancedAllocation") => Deciding::Balance,
+        Ok("ImageLocality") => Deciding::Image,
+        Ok("NodeResourcesFit") => Deciding::Emptiest,
+        Ok(_) => Deciding::Preferred,
+    }
+}
+
+/// Returns the plugin in whose score the chosen node leads most, or why it has no lead.
+pub(crate) fn leading_plugin(
+    decision: &explain::Decision,
+    chosen: &str,
+) -> Result<&'static str, Deciding> {
     if decision.feasible <= 1 {
-        return Deciding::OnlyOne;
+        return Err(Deciding::OnlyOne);
     }
     let total = |verdict: &explain::NodeVerdict| match verdict.verdict {
         OnNode::Scored { total, .. } => Some(total),
@@ -85,26 +100,18 @@ pub(crate) fn deciding_factor(decision: &explain::Decision, chosen: &str) -> Dec
     };
     let others = decision.verdicts.iter().filter(|verdict| verdict.node != chosen);
     let next = others.filter_map(|verdict| total(verdict).map(|total| (total, verdict)));
-    let Some((next_total, next)) = next.max_by_key(|(total, _)| *total) else {
-        return Deciding::OnlyOne;
-    };
+    let (next_total, next) = next.max_by_key(|(total, _)| *total).ok_or(Deciding::OnlyOne)?;
     let chosen_total =
         decision.verdicts.iter().find(|verdict| verdict.node == chosen).and_then(total);
     if chosen_total == Some(next_total) {
-        return Deciding::Drawn;
+        return Err(Deciding::Drawn);
     }
     let lead = |plugin: &str| {
         let of = |node: &str| decision.weighted(node, plugin).unwrap_or(0);
         of(chosen) - of(&next.node)
     };
     let best = decision.plugins.iter().map(|(plugin, _)| *plugin).max_by_key(|name| lead(name));
-    match best {
-        Some("PodTopologySpread") => Deciding::Spread,
-        Some("NodeResourcesBalancedAllocation") => Deciding::Balance,
-        Some("ImageLocality") => Deciding::Image,
-        Some("NodeResourcesFit") => Deciding::Emptiest,
-        _ => Deciding::Preferred,
-    }
+    best.ok_or(Deciding::Drawn)
 }
 
 /// Returns whether a score plugin is shown: its scores differ by node, or it is one of the three

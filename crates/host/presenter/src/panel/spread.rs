@@ -1,17 +1,18 @@
 //! *Why this spread?*: where a workload's pods are, and what the scheduler's decisions say of it.
 
-use orrery_api::Object;
+use orrery_api::types::Node;
+use orrery_api::{Object, Resource};
 use orrery_cluster::Record;
 use orrery_diagnosis::spread::{self, Spread as Measured};
 use orrery_diagnosis::{Context, Remedy};
 use orrery_i18n::{Texts, spread as texts};
 use orrery_scheduler as scheduler;
-use orrery_scheduler::explain::{Decided, Decision};
+use orrery_scheduler::explain::{Decided, Decision, Refusal};
 use orrery_view::spread::{Domain, Reason, Spread};
 use orrery_view::story::Deciding;
 use orrery_view::subject::ObjectId;
 
-use crate::inspector::decision::deciding_factor;
+use crate::inspector::decision::leading_plugin;
 use crate::names::{id_of, resource_of};
 
 /// Maximum number of writes that are searched for decisions.
@@ -90,28 +91,39 @@ fn decisions<'a>(ctx: Context<'a>, pods: &[&Object]) -> Vec<&'a Decision> {
 
 fn reasons(ctx: Context<'_>, pods: &[&Object]) -> Vec<Reason> {
     let decisions = decisions(ctx, pods);
+    let masters = ctx.list(Resource::NODES, "").filter(|it| is_tainted_master(it)).count();
+    // The masters are not in the picture, so their taint explains nothing in it.
+    let is_of_worker =
+        |it: &&Refusal| it.plugin != "TaintToleration" || it.nodes as usize > masters;
     let mut filters: Vec<Texts> = Vec::new();
     let mut scores: Vec<Texts> = Vec::new();
     for decision in &decisions {
         let start = filters.len();
-        for text in decision.refusals.iter().map(|it| of_filter(it.plugin)) {
+        for text in decision.refusals.iter().filter(is_of_worker).map(|it| of_filter(it.plugin)) {
             if !filters[start..].contains(&text) {
                 filters.push(text);
             }
         }
         if let Decided::Chosen(node) = &decision.result {
-            scores.push(of_score(deciding_factor(decision, node)));
+            scores.push(of_score(leading_plugin(decision, node)));
         }
     }
-    let unknown = std::iter::repeat_n(texts::UNKNOWN, pods.len() - decisions.len());
+    scores.resize(pods.len(), texts::UNKNOWN);
     let mut reasons: Vec<Reason> = Vec::new();
-    for text in filters.into_iter().chain(scores).chain(unknown).map(|it| it[ctx.lang]) {
-        match reasons.iter_mut().find(|it| it.text == text) {
-            Some(known) => known.pods += 1,
-            None => reasons.push(Reason { pods: 1, text: text.to_owned() }),
+    for (texts, is_filter) in [(filters, true), (scores, false)] {
+        for text in texts.into_iter().map(|it| it[ctx.lang]) {
+            match reasons.iter_mut().find(|it| it.text == text) {
+                Some(known) => known.pods += 1,
+                None => reasons.push(Reason { pods: 1, text: text.to_owned(), is_filter }),
+            }
         }
     }
     reasons
+}
+
+fn is_tainted_master(node: &Object) -> bool {
+    let mut taints = node.get::<Node>().into_iter().flat_map(|it| it.spec.taints.iter());
+    taints.any(|it| it.key == "node-role.kubernetes.io/control-plane")
 }
 
 fn of_filter(plugin: &str) -> Texts {
@@ -126,14 +138,17 @@ fn of_filter(plugin: &str) -> Texts {
     }
 }
 
-const fn of_score(deciding: Deciding) -> Texts {
-    match deciding {
-        Deciding::OnlyOne => texts::ONLY_ONE,
-        Deciding::Drawn => texts::DRAWN,
-        Deciding::Spread => texts::FEWEST,
-        Deciding::Emptiest => texts::EMPTIEST,
-        Deciding::Balance => texts::BALANCED,
-        Deciding::Image => texts::HAD_IMAGE,
-        Deciding::Preferred => texts::PREFERRED,
+fn of_score(leading: Result<&str, Deciding>) -> Texts {
+    match leading {
+        Err(Deciding::OnlyOne) => texts::ONLY_ONE,
+        Err(_) => texts::DRAWN,
+        Ok("PodTopologySpread") => texts::FEWEST,
+        Ok("NodeResourcesFit") => texts::EMPTIEST,
+        Ok("NodeResourcesBalancedAllocation") => texts::BALANCED,
+        Ok("ImageLocality") => texts::HAD_IMAGE,
+        Ok("InterPodAffinity") => texts::POD_AFFINITY,
+        Ok("NodeAffinity") => texts::NODE_AFFINITY,
+        Ok("TaintToleration") => texts::SOFT_TAINT,
+        Ok(_) => texts::OTHER_SCORE,
     }
 }

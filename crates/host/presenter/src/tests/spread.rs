@@ -71,10 +71,26 @@ fn the_reasons_account_for_every_pod() {
     );
     let found = spread(&mut page, "web");
     assert_eq!((counts(&found).iter().sum::<u32>(), found.broken), (4, None));
-    let (filters, scores): (Vec<_>, Vec<_>) = found
-        .reasons
-        .iter()
-        .partition(|it| it.text.contains("taint") || it.text.contains("cordoned"));
-    assert_eq!(filters.iter().map(|it| it.pods).collect::<Vec<_>>(), [4, 4]);
+    let (filters, scores): (Vec<_>, Vec<_>) = found.reasons.iter().partition(|it| it.is_filter);
+    let filters: Vec<_> = filters.iter().map(|it| (it.pods, it.text.as_str())).collect();
+    assert_eq!(filters, [(4, "a node was cordoned")]);
     assert_eq!(scores.iter().map(|it| it.pods).sum::<u32>(), 4);
+}
+
+#[test]
+fn the_reasons_name_a_workers_taint_and_a_preferred_anti_affinity() {
+    let mut page = Page::new();
+    page.run("kubectl taint node node-3 gpu:NoSchedule");
+    let text = "{apiVersion: apps/v1, kind: Deployment, metadata: {name: web}, spec: {replicas: 2,
+        selector: {matchLabels: {app: web}}, template: {metadata: {labels: {app: web}}, spec: {
+        containers: [{name: web, image: nginx}], affinity: {podAntiAffinity: {
+        preferredDuringSchedulingIgnoredDuringExecution: [{weight: 100, podAffinityTerm: {
+        topologyKey: kubernetes.io/hostname, labelSelector: {matchLabels: {app: web}}}}]}}}}}}";
+    page.apply_text("web.yaml", text);
+    page.play(20);
+    let found = spread(&mut page, "web");
+    let reasons: Vec<_> = found.reasons.iter().map(|it| (it.pods, it.text.as_str())).collect();
+    assert_eq!(reasons[0], (2, "a taint ruled nodes out"));
+    let won = (1, "the score for pod affinity or anti-affinity won");
+    assert!(reasons.contains(&won), "{reasons:?}");
 }
