@@ -18,15 +18,13 @@ use super::{
 const NEEDS_MAX: usize = 40;
 /// Maximum number of needs that are named as possible typos.
 const TYPOS_MAX: usize = 3;
-/// Maximum number of objects that are named for one add-on.
-const USERS_MAX: usize = 3;
 
 /// One thing that the cluster lacks.
 #[derive(Default)]
 pub(crate) struct Need {
     pub label: String,
-    /// The objects for which an add-on is needed, each with its kind.
-    pub users: Vec<String>,
+    /// The kind and the name of each object for which an add-on is needed.
+    pub users: Vec<(String, String)>,
     /// The command line that adds it.
     pub line: String,
     /// The manifests of the example library that the line reads.
@@ -50,12 +48,15 @@ impl Need {
 
     /// Returns its line in a list.
     pub(crate) fn text(&self, ctx: Context<'_>) -> String {
-        let mut users: Vec<&str> = self.users.iter().take(USERS_MAX).map(String::as_str).collect();
-        users.extend((self.users.len() > USERS_MAX).then_some("…"));
-        match users[..] {
-            [] => self.label.clone(),
-            _ => ctx.format(texts::addon_for(&self.label, &users.join(", "))),
-        }
+        let addon = &self.label;
+        ctx.format(match &self.users[..] {
+            [] => return self.label.clone(),
+            [(kind, name)] => texts::addon_for(addon, kind, name),
+            [(kind, name), (other_kind, other), rest @ ..] => {
+                let more = if rest.is_empty() { "" } else { texts::AND_OTHERS[ctx.lang] };
+                texts::addon_for_several(addon, kind, name, other_kind, other, more)
+            }
+        })
     }
 }
 

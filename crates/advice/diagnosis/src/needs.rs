@@ -115,7 +115,7 @@ fn install(ctx: Context<'_>, addon: &Addon, document: &Value, fault: Fault) -> N
 fn need(ctx: Context<'_>, what: &str, document: &Value, line: String, fault: Fault) -> Need {
     let kind = orrery_lang::kind_name(document.at("kind").text(), ctx.lang);
     let name = document.at("metadata").at("name").text();
-    let users = vec![format!("{kind} `{name}`")];
+    let users = vec![(kind.to_owned(), name.to_owned())];
     Need { users, ..Need::new(what.to_owned(), line, vec![ctx.diagnosis(fault)]) }
 }
 

@@ -85,7 +85,11 @@ crate::texts! {
         "버튼을 누르면 아래 항목을 추가하고 명령을 다시 실행합니다.";
     with_dummies(kind: &str, name: &str) = "{kind} `{name}`, as a placeholder", "{kind} `{name}`(더미)";
     volume_for(claim: &str) = "PersistentVolume for claim `{claim}`", "PVC `{claim}`에 쓸 퍼시스턴트볼륨";
-    addon_for(addon: &str, objects: &str) = "{addon}, for {objects}", "{objects}에 필요한 {addon}";
+    addon_for(addon: &str, kind: &str, name: &str) = "{addon}, for {kind} `{name}`", "{kind} `{name}`에 필요한 {addon}";
+    addon_for_several(addon: &str, kind: &str, name: &str, other_kind: &str, other: &str, more: &str) =
+        "{addon}, for {kind} `{name}`, {other_kind} `{other}`{more}",
+        "{kind} `{name}`, {other_kind} `{other}`{more}에 필요한 {addon}";
+    AND_OTHERS = " and others", " 등";
     pull_secret(name: &str) = "Secret `{name}`, as a placeholder. Only a private image needs it",
         "Secret `{name}`(더미. 비공개 이미지를 받을 때만 필요함)";
     class_served_by_nginx(class: &str) = "IngressClass `{class}`, with ingress-nginx in place of its own controller",

@@ -20,9 +20,9 @@ kubectl version | /version | a request for /version
 kubectl get toys | kinds listed | the kinds that it serves
 kubectl auth can-i get pods | access check | identity or permissions
 kubectl create token default | token issued | ServiceAccount default, read
-kubectl create ns team | 1 stored | namespace team
+kubectl create ns team | wrote 1 object | namespace team
 kubectl create ns team | 409 conflict | Namespace team, refused
-kubectl create quota small -n team --hard=pods=0 | 1 stored | small, pods 0/0, created
+kubectl create quota small -n team --hard=pods=0 | wrote 1 object | small, pods 0/0, created
 kubectl run a -n team --image=nginx | 403 admission | Pod a, refused
 kubectl run a -n none --image=nginx | 404 admission | namespace none not found
 kubectl run A_ --image=nginx | 422 validation | Pod A_, refused
@@ -31,25 +31,25 @@ kubectl get pods --as=jane | 403 authorization | the request for Pods
 kubectl config set-credentials x --token=y; kubectl get pods --user=x | 401 authentication | (401)
 kubectl get pod a | 404 not found | Pod a, not found
 kubectl run a --image=nginx --dry-run=server | dry run | Pod a, dry run
-kubectl run a --image=nginx | 1 stored | stored Pod a in etcd
+kubectl run a --image=nginx | wrote 1 object | stored Pod a in etcd
 kubectl wait --for=condition=Ready pod/a | read 1 Pod | Pod a in namespace default
 kubectl logs a | log | log request for Pod a
 kubectl exec a -- true | exec | exec request for Pod a
 kubectl describe pod a | read 1 Pod | Pod a in namespace default
 kubectl patch pod a -p {} | unchanged | changed nothing for Pod a
-kubectl label pod a x=y | 1 changed | changed Pod a
-kubectl expose pod a --port=80 --type=NodePort | 1 stored | Service a, NodePort :3
-kubectl create secret generic s --from-literal=k=hunter2 | 1 stored | Secret s, created
-kubectl create clusterrole r --verb=get --resource=pods | 1 stored | ClusterRole r, created
+kubectl label pod a x=y | changed 1 | changed Pod a
+kubectl expose pod a --port=80 --type=NodePort | wrote 1 object | Service a, NodePort :3
+kubectl create secret generic s --from-literal=k=hunter2 | wrote 1 object | Secret s, created
+kubectl create clusterrole r --verb=get --resource=pods | wrote 1 object | ClusterRole r, created
 kubectl delete pod a --dry-run=server | dry run | checked Pod a in a dry run
-kubectl delete pod a | 1 deleted | Pod a, deleted
+kubectl delete pod a | deleted 1 | Pod a, deleted
 kubectl delete svc a b | 404 not found | Service a, but not the request for Service b
-kubectl apply -f crd.yaml | 1 stored | CustomResourceDefinition toys.example.com, created
-kubectl create -f toy.yaml | 1 stored | stored Toy ball-
+kubectl apply -f crd.yaml | wrote 1 object | CustomResourceDefinition toys.example.com, created
+kubectl create -f toy.yaml | wrote 1 object | stored Toy ball-
 kubectl get toys | read 1 Toy | Toy ball-
 kubectl apply -f typo.yaml | 400 validation | ConfigMap c, refused
-helm create shop; helm install shop ./shop | 4 stored | Deployment shop
-helm uninstall shop | 4 deleted | Deployment shop, deleted
+helm create shop; helm install shop ./shop | wrote 4 objects | Deployment shop
+helm uninstall shop | deleted 4 | Deployment shop, deleted
 echo hello |  | Secret s";
 
 const FILES: [(&str, &str); 3] = [
