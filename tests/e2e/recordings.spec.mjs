@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { failures, files, hold, outage } from "./lib/network.mjs";
+import { isExhaustive } from "./lib/scope.mjs";
 import { press, printed, see } from "./lib/screen.mjs";
 import { dist } from "./lib/server.mjs";
 import { playground, test } from "./lib/test.mjs";
@@ -22,11 +23,13 @@ async function turn(page, button) {
 const next = (page) => turn(page, ".player__next");
 const back = (page) => turn(page, ".player__previous");
 
-test("every recording steps to its end and back without the engine", async () => {
+test("recordings step to their end and back without the engine", async () => {
   const names = /data-recorded="([^"]*)"/.exec(readFileSync(`${dist}index.html`, "utf8"))[1].split(" ");
   assert.ok(names.length >= 25, String(names));
   const from = playground.server.requests.length;
-  for (const name of names) {
+  // A test of the presenter holds every step of every recording against the engine.
+  const sample = names.filter((_, index) => index % 4 === 0);
+  for (const name of isExhaustive ? names : sample) {
     await playground.visit(embedOf(name), async (page) => {
       const first = await heading(page);
       const steps = await page.locator(".player__steps li").count();
