@@ -36,19 +36,19 @@ impl Manifests {
     pub(crate) fn refusals(&mut self, ctx: Context<'_>) -> Vec<Refusal> {
         let terminal = ctx.cluster.terminal();
         let mut refusals = Vec::new();
-        let mut later: Vec<&str> = Vec::new();
+        let mut later: Vec<&Run> = Vec::new();
         for run in started_runs(ctx) {
             let typed = run.line.as_str();
-            let file = applied_file(typed);
+            let file = applied_file(run);
             let is_current = match file {
-                Some(file) => !later.iter().any(|line| supersedes(line, file)),
+                Some(file) => !later.iter().any(|it| supersedes(it, file)),
                 // A here-document spans several lines, which a button cannot type.
                 None => later.is_empty() && creates_objects(typed) && !typed.contains('\n'),
             };
             if is_current && matches!(run.state, RunState::Exited(1..)) {
                 let text = file.and_then(|file| terminal.file(file));
                 let absent = text.map(|text| self.absent(ctx, text)).unwrap_or_default();
-                if !absent.is_empty() || !later.iter().any(|line| creates_objects(line)) {
+                if !absent.is_empty() || !later.iter().any(|it| creates_objects(&it.line)) {
                     refusals.push(Refusal {
                         line: file.map_or_else(|| typed.to_owned(), apply_line),
                         file: text.and(file).map(Str::from),
@@ -66,7 +66,7 @@ impl Manifests {
             if refusals.len() == REFUSALS_MAX {
                 break;
             }
-            later.push(typed);
+            later.push(run);
         }
         refusals
     }
@@ -125,21 +125,19 @@ pub fn creates_objects(line: &str) -> bool {
         && !line.contains("--dry-run")
 }
 
-/// Returns the file of the last apply in a line that [`apply_line`] or a remedy has made.
-fn applied_file(line: &str) -> Option<&str> {
-    let mut commands = line.rsplit(" && ");
-    let last = commands.find(|it| !it.starts_with("kubectl patch "))?;
-    let word = last.strip_prefix("kubectl apply -f ")?;
-    let file = word.trim_matches('\'');
-    (file != "-" && shell::word(file) == word).then_some(file)
+/// Returns the file that a line applies in its only command, or in the last one of a remedy.
+fn applied_file(run: &Run) -> Option<&str> {
+    let file = run.results.files().last().filter(|it| it.command == "apply" && it.is_plain)?;
+    let is_alone = run.results.files().len() == 1 && !run.line.contains([';', '&', '|', '\n']);
+    // A remedy patches the objects after it has applied them.
+    let last = run.line.rsplit(" && ").find(|it| !it.starts_with("kubectl patch "))?;
+    (is_alone || last == apply_line(&file.name)).then_some(&file.name)
 }
 
-/// Returns whether a line makes an earlier apply of a file irrelevant.
-fn supersedes(line: &str, file: &str) -> bool {
-    let word = shell::word(file);
-    let names_it = format!("{line} ").replace(['/', '=', ';'], " ").contains(&format!(" {word} "));
-    (names_it || line.contains(&apply_line(file)))
-        && (creates_objects(line) || line.contains(" delete ") || line.contains(" replace "))
+/// Returns whether a run has used a file, or is a remedy that is about to apply it.
+fn supersedes(run: &Run, file: &str) -> bool {
+    run.results.files().iter().any(|it| it.name == file)
+        || run.line.split(" && ").any(|it| it == apply_line(file))
 }
 
 /// Returns the object for lack of which a write was refused.

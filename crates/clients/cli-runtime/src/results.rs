@@ -6,7 +6,7 @@ use orrery_api::{Key, Object, Resource, Status, Str};
 
 /// Maximum number of writes, and of failures.
 const WRITES_MAX: usize = 1000;
-/// Maximum number of objects that were read.
+/// Maximum number of objects, and of files, that were read.
 const READS_MAX: usize = 100;
 /// Maximum number of declined requests, and of missing programs.
 const MESSAGES_MAX: usize = 8;
@@ -18,6 +18,7 @@ const MESSAGE_CHARS: usize = 200;
 pub struct Results {
     writes: Vec<Write>,
     reads: Vec<Read>,
+    files: Vec<FileUse>,
     failures: Vec<Failure>,
     declined: Vec<Str>,
     missing_programs: Vec<MissingProgram>,
@@ -51,6 +52,16 @@ pub enum Effect {
 pub struct Read {
     pub command: &'static str,
     pub object: Object,
+}
+
+/// A file whose objects kubectl was to apply, create, replace or delete. A dry run is none.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct FileUse {
+    pub command: &'static str,
+    /// Its path, which is relative if it is below the home directory.
+    pub name: Str,
+    /// Whether no flag chose another place for its objects, or only some of them.
+    pub is_plain: bool,
 }
 
 /// An error of kubectl or Helm.
@@ -121,6 +132,11 @@ impl Results {
         &self.reads
     }
 
+    /// Returns the files that were used, in their order.
+    pub fn files(&self) -> &[FileUse] {
+        &self.files
+    }
+
     pub fn failures(&self) -> &[Failure] {
         &self.failures
     }
@@ -161,6 +177,7 @@ impl Results {
     pub fn is_empty(&self) -> bool {
         self.writes.is_empty()
             && self.reads.is_empty()
+            && self.files.is_empty()
             && self.failures.is_empty()
             && self.declined.is_empty()
             && self.missing_programs.is_empty()
@@ -189,6 +206,12 @@ impl Results {
         }
     }
 
+    /// Adds the use of a file, which replaces its earlier one.
+    pub fn add_file(&mut self, file: FileUse) {
+        self.files.retain(|it| it.name != file.name);
+        add_new(&mut self.files, file, READS_MAX);
+    }
+
     pub fn add_failure(&mut self, failure: Failure) {
         add_new(&mut self.failures, failure, WRITES_MAX);
     }
@@ -210,6 +233,7 @@ impl Results {
     pub fn merge(&mut self, later: Self) {
         later.writes.into_iter().for_each(|it| self.add_write(it));
         self.add_reads(later.reads.into_iter());
+        later.files.into_iter().for_each(|it| self.add_file(it));
         later.failures.into_iter().for_each(|it| self.add_failure(it));
         later.declined.iter().for_each(|it| self.add_declined(it));
         later.missing_programs.into_iter().for_each(|it| self.add_missing_program(it));

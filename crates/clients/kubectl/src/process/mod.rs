@@ -140,7 +140,7 @@ impl Process {
         let address = env.globals.address.unwrap_or_default();
         Self {
             client: Client::new(address, identity, RATE_LIMIT, (spec.number % 256) as u8),
-            recorder: Box::new(Recorder::new(&spec)),
+            recorder: Box::new(Recorder::new(&spec, &env)),
             start: Arc::new(spec),
             env: Arc::new(env),
             task: Box::new(task),

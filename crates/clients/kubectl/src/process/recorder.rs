@@ -4,15 +4,21 @@ use std::sync::Arc;
 
 use orrery_api::rpc::{Call, Request, Response, ResponseBody, WatchEvent};
 use orrery_api::{Key, Object, Resource, Status, Str};
-use orrery_cli_runtime::results::{Cause, Effect, Failure, Read, Results, Write};
+use orrery_cli_runtime::files::HOME;
+use orrery_cli_runtime::results::{Cause, Effect, Failure, FileUse, Read, Results, Write};
 
 use super::ProcessSpec;
 use crate::command::{self, ResolvedCommand};
 use crate::error::{Error, Unknown};
-use crate::{flags, options};
+use crate::step::CommandEnv;
+use crate::{flags, manifests, options};
 
 /// The commands whose purpose is the state of the objects that they read.
 const READERS: [&str; 3] = ["describe", "get", "wait"];
+/// The commands that write the objects of a file.
+const WRITERS: [&str; 4] = ["apply", "create", "delete", "replace"];
+/// The flags that choose another place for a file's objects, or only some of them.
+const CHOOSERS: [&str; 4] = ["context", "kubeconfig", "namespace", "selector"];
 /// Maximum number of refusals that wait for the end of the process.
 const REFUSALS_MAX: usize = 200;
 
@@ -32,7 +38,7 @@ pub(super) struct Recorder {
 }
 
 impl Recorder {
-    pub(super) fn new(spec: &ProcessSpec) -> Self {
+    pub(super) fn new(spec: &ProcessSpec, env: &CommandEnv) -> Self {
         let Ok(ResolvedCommand::Command(invocation)) = command::find(&spec.args) else {
             return Self::default();
         };
@@ -40,11 +46,20 @@ impl Recorder {
             && !options::has_file_input(&invocation.flags);
         let first = invocation.args.first();
         let stray_file = first.filter(|name| lacks_flag && spec.files.get(name).is_some());
-        Self {
-            command: invocation.command.path,
-            stray_file: stray_file.map(Str::from),
-            ..Self::default()
+        let command = invocation.command.path;
+        let is_given = |flag: &&str| invocation.flags.is_given(flag);
+        let mut results = Results::default();
+        if WRITERS.contains(&command) && !is_given(&"dry-run") {
+            let is_plain = !CHOOSERS.iter().any(is_given);
+            let names = manifests::texts(&spec.args, env).into_iter().map(|(name, _)| name);
+            // Standard input and URLs are no files.
+            for path in names.filter(|it| env.files.has(it)).map(|it| env.files.path(&it)) {
+                let below_home = path.strip_prefix(HOME).and_then(|it| it.strip_prefix('/'));
+                let name = below_home.unwrap_or(&path).into();
+                results.add_file(FileUse { command, name, is_plain });
+            }
         }
+        Self { results, command, stray_file: stray_file.map(Str::from), ..Self::default() }
     }
 
     pub(super) fn on_response(&mut self, response: &Response) {

@@ -6,10 +6,8 @@ use orrery_api::Value;
 use orrery_cluster::{Command, IssuedCommand, Session};
 use orrery_protocol::host::Change;
 use orrery_terminal::RunState;
-use orrery_terminal::results::Cause;
+use orrery_terminal::results::{Cause, FileUse};
 use orrery_view::editor::FileView;
-
-use crate::command_events::applied_file;
 
 /// The number of the latest command lines whose end is watched for.
 const WATCHED_RUNS: usize = 32;
@@ -50,36 +48,6 @@ impl AppliedFiles {
     }
 }
 
-/// A kubectl command that reads a file.
-struct FileUse<'a> {
-    name: &'a str,
-    /// Whether it leaves the objects as *Apply* would.
-    is_apply: bool,
-}
-
-/// Returns the files that a command line applies or deletes, in their order.
-fn file_uses(line: &str) -> Vec<FileUse<'_>> {
-    if let Some(name) = applied_file(line) {
-        return vec![FileUse { name: name.trim_start_matches("./"), is_apply: true }];
-    }
-    let mut uses = Vec::new();
-    for command in line.split(['&', ';', '\n']).filter(|it| !it.contains("--dry-run")) {
-        let words: Vec<&str> = command.split_whitespace().collect();
-        let ["kubectl" | "k", arguments @ ..] = &words[..] else { continue };
-        if !arguments.iter().any(|it| matches!(*it, "apply" | "create" | "replace" | "delete")) {
-            continue;
-        }
-        // Another flag may choose a namespace, or only some of the objects.
-        let is_plain = arguments.iter().all(|it| *it == "-f" || !it.starts_with('-'));
-        let is_apply = is_plain && !arguments.contains(&"delete");
-        for pair in arguments.windows(2).filter(|it| it[0] == "-f") {
-            let name = pair[1].trim_matches(['\'', '"']).trim_start_matches("./");
-            uses.push(FileUse { name, is_apply });
-        }
-    }
-    uses
-}
-
 pub(super) fn last_written(commands: &[IssuedCommand], file: &str) -> Option<FileView> {
     commands.iter().rev().find_map(|issued| match &*issued.command {
         Command::Write { name, text } if name == file => {
@@ -92,26 +60,26 @@ pub(super) fn last_written(commands: &[IssuedCommand], file: &str) -> Option<Fil
 /// Returns each file with the text that it had at its last apply, the latest first.
 fn last_applied(session: &Session) -> Vec<FileView> {
     let terminal = session.cluster().terminal();
-    let commands = session.done();
-    let mut runs = terminal.runs().newest_first();
-    let mut seen = Vec::new();
+    let mut commands = session.done();
+    let mut seen: Vec<&str> = Vec::new();
     let mut files = Vec::new();
-    for (at, issued) in commands.iter().enumerate().rev() {
-        let Command::Type { line } = &*issued.command else { continue };
-        let uses = file_uses(line);
-        if uses.iter().all(|it| seen.contains(&it.name)) {
-            continue;
-        }
-        let Some(run) = runs.find(|it| it.line.as_str() == line) else { break };
+    for run in terminal.runs().newest_first() {
+        let is_its = |it: &IssuedCommand| match &*it.command {
+            Command::Type { line } => run.line.as_str() == line,
+            _ => false,
+        };
+        let Some(at) = commands.iter().rposition(is_its) else { continue };
+        commands = &commands[..at];
         // A kind that the cluster lacks leaves the rest of its file as it would be with it.
         let mut failures = run.results.failures().iter();
         let is_refused = failures.any(|it| !matches!(it.cause, Cause::UnknownKind { .. }));
         if run.results.changed() == 0 && (is_refused || run.state != RunState::Exited(0)) {
             continue;
         }
-        for FileUse { name, is_apply } in uses.into_iter().rev() {
-            if is_apply && !is_refused && !seen.contains(&name) {
-                files.extend(last_written(&commands[..at], name));
+        for FileUse { command, name, is_plain } in run.results.files().iter().rev() {
+            let is_applied = *command != "delete" && *is_plain && !is_refused;
+            if is_applied && !seen.contains(&name.as_str()) {
+                files.extend(last_written(commands, name));
             }
             seen.push(name);
         }

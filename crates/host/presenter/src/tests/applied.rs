@@ -31,3 +31,27 @@ fn only_what_reached_the_cluster_counts_as_applied() {
     assert_eq!(kubectl(page, "apply", "b.yaml", other), [second, other]);
     assert_eq!(kubectl(page, "delete", "b.yaml", other), [second]);
 }
+
+#[test]
+fn an_apply_counts_and_ends_a_refusal_however_it_is_spelt() {
+    for line in [
+        "kubectl apply --filename=a.yaml",
+        "k  apply -f.",
+        "mkdir sub; cd sub; kubectl apply -f ../a.yaml",
+        "for file in a.*; do kubectl apply -f $file; done",
+    ] {
+        let page = &mut Page::new();
+        page.apply_text("a.yaml", &service("a", -1));
+        let is_refused = |page: &mut Page| format!("{:?}", page.application()).contains("a.yaml");
+        assert!(is_refused(page));
+        let text = service("a", 80);
+        page.host.execute(orrery_cluster::Command::Write {
+            name: "a.yaml".into(),
+            text: text.as_str().into(),
+        });
+        page.run_for(line, 2);
+        let applied: Vec<_> = page.editor.applied.iter().map(|it| it.text.to_string()).collect();
+        assert_eq!(applied, [text], "{line}: {:?}", page.output);
+        assert!(!is_refused(page), "{line}: {:?}", page.application());
+    }
+}
