@@ -68,9 +68,6 @@ pub fn compile(profile: Profile, modules: &[Module]) -> Result<Command> {
     for module in modules {
         cargo.args(["--package", module.names().0]);
     }
-    if tools::is_ci() {
-        cargo.env("CARGO_BUILD_WARNINGS", "deny");
-    }
     if profile == Profile::Bench && modules.contains(&Module::Engine) {
         cargo.args(["--features", "orrery-wasm/bench"]);
     }

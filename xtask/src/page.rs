@@ -91,6 +91,8 @@ impl Build {
             // At this priority the build overlaps the other steps and uses the cores they leave
             // idle.
             cargo = tools::niced(cargo, 5);
+            // Only the tests build in the background. A warning must not stop a site's publication.
+            cargo.envs(tools::is_ci().then_some(("CARGO_BUILD_WARNINGS", "deny")));
         }
         cargo.stdin(Stdio::null());
         println!("-- compiling the page{}", if in_background { " in the background" } else { "" });
