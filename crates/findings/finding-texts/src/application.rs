@@ -86,7 +86,9 @@ crate::texts! {
     with_dummies(kind: &str, name: &str) = "{kind} `{name}`, as a placeholder", "{kind} `{name}`(더미)";
     volume_for(claim: &str) = "PersistentVolume for claim `{claim}`", "PVC `{claim}`에 쓸 퍼시스턴트볼륨";
     addon_for(addon: &str, kind: &str, name: &str) = "{addon}, for {kind} `{name}`", "{kind} `{name}`에 필요한 {addon}";
-    addon_for_several(addon: &str, kind: &str, name: &str, other_kind: &str, other: &str, more: &str) =
+    addon_for_several(
+        addon: &str, kind: &str, name: &str, other_kind: &str, other: &str, more: &str
+    ) =
         "{addon}, for {kind} `{name}`, {other_kind} `{other}`{more}",
         "{kind} `{name}`, {other_kind} `{other}`{more}에 필요한 {addon}";
     AND_OTHERS = " and others", " 등";
