@@ -11,6 +11,7 @@ import { Profile } from "./lib/browser.mjs";
 import { installClock } from "./lib/clock.mjs";
 import { watchErrors } from "./lib/errors.mjs";
 import { apart, inView, violations } from "./lib/layout.mjs";
+import { daily } from "./lib/scope.mjs";
 import { apply, paste, playUntil, pods, press, run, see } from "./lib/screen.mjs";
 import { dist, startServer } from "./lib/server.mjs";
 import { test } from "./lib/test.mjs";
@@ -151,7 +152,7 @@ test("after one visit, the playground, its lessons and the manual work without a
     }
   }));
 
-test("a new build installs whole or not at all, and waits until the old one's tabs are closed", ({ browser }) => {
+test("a new build installs whole or not at all, and waits until the old one's tabs are closed", daily, ({ browser }) => {
   const files = copyBuild();
   return withSite(browser, files, async (server, open) => {
     const [sheet, oldText] = [server.url + SHEET, readFileSync(join(files, SHEET), "utf8")];
@@ -251,7 +252,7 @@ test("a returning reader is offered a new build, keeps the work, and other tabs 
   });
 });
 
-test("if a stored build has lost a file that the host no longer has, the error points to the update", ({ browser }) => {
+test("if a stored build has lost a file that the host no longer has, the error points to the update", daily, ({ browser }) => {
   const files = copyBuild();
   return withSite(browser, files, async (server, open) => {
     const first = await open("");
@@ -271,7 +272,7 @@ test("if a stored build has lost a file that the host no longer has, the error p
   });
 });
 
-test("a refused request is repeated, a lasting failure is reported, and the next attempt goes on from there", ({ browser }) => {
+test("a refused request is repeated, a lasting failure is reported, and the next attempt goes on from there", daily, ({ browser }) => {
   const files = copyBuild();
   // The worker names the packs in the order in which it asks for them.
   const [refusedOnce, broken] = readFileSync(join(files, "service-worker.js"), "utf8").match(/pack-\w+\.bin/g);
@@ -302,7 +303,7 @@ test("adding the worker again gives the same files", () => {
   assert.deepEqual(contents(), before);
 });
 
-test("a tab of another build is not taken over", ({ browser }) => {
+test("a tab of another build is not taken over", daily, ({ browser }) => {
   const files = copyBuild();
   return withSite(browser, files, async (server, open) => {
     const body = readFileSync(join(dist, "index.html"));

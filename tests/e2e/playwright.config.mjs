@@ -2,11 +2,12 @@
 
 import { defineConfig } from "@playwright/test";
 import { launchOptions } from "./lib/browser.mjs";
-import { isExhaustive } from "./lib/scope.mjs";
+import { daily, isExhaustive } from "./lib/scope.mjs";
 
 export default defineConfig({
   testMatch: "*.spec.mjs",
   testIgnore: isExhaustive ? [] : ["firefox", "module", "monkey", "package", "sites", "webkit"].map((name) => `${name}.spec.mjs`),
+  grepInvert: isExhaustive ? [] : new RegExp(daily.tag),
   outputDir: "../../target/e2e",
   reporter: [["list"], ["./lib/reporter.mjs"]],
   forbidOnly: Boolean(process.env.CI),

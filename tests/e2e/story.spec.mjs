@@ -5,7 +5,7 @@ import { assertAccessible } from "./lib/accessibility.mjs";
 import { hidden, resize } from "./lib/fit.mjs";
 import { files, hold } from "./lib/network.mjs";
 import { sizes } from "./lib/playground.mjs";
-import { cases } from "./lib/scope.mjs";
+import { cases, daily } from "./lib/scope.mjs";
 import { nodes, paste, pause, play, pods, press, printed, run, see } from "./lib/screen.mjs";
 import { after, stories, textFaults, walkStory } from "./lib/stories.mjs";
 import { playground, test } from "./lib/test.mjs";
@@ -131,8 +131,9 @@ const embed = { width: 700, height: 420 };
 
 for (const [index, [name, script]] of Object.entries(stories).entries()) {
   const [usual, further] = index % 2 ? ["ko", "en"] : ["en", "ko"];
+  const details = ["crash", "lost node", "rollout", "service"].includes(name) ? {} : daily;
   for (const lang of cases([usual], [further])) {
-    test(`no last frame of the story "${name}" has a text that is covered or cut (${lang})`, async () => {
+    test(`no last frame of the story "${name}" has a text that is covered or cut (${lang})`, details, async () => {
       /** @type {string[]} */
       const problems = [];
       /** @type {(query: object, shapes: { width: number, height: number }[]) => Promise<void>} */

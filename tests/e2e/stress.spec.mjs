@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { assertAccessible } from "./lib/accessibility.mjs";
 import { sizes } from "./lib/playground.mjs";
+import { daily } from "./lib/scope.mjs";
 import { apply, button, chooseFromFile, openView, paste, pause, playUntil, pods, press, printed, run, see, setSpeed } from "./lib/screen.mjs";
 import { assertNoSidewaysScroll, ended, FRAGILE, rerunWith, rows, startTest } from "./lib/stress.mjs";
 import { playground, test } from "./lib/test.mjs";
@@ -114,7 +115,7 @@ test("a test outlives a worker, shows its worst run, and its fixes can be applie
     await assertWorkers(page, 3);
   }));
 
-test("a report says what was refused, untested or canceled, and a run opens by keyboard", () =>
+test("a report says what was refused, untested or canceled, and a run opens by keyboard", daily, () =>
   playground.visit({ theme: "dark" }, async (page) => {
     await ready(page);
     await paste(page, MANIFEST.replace("replicas: 3", "replicas: -3"));
@@ -160,7 +161,7 @@ test("a report says what was refused, untested or canceled, and a run opens by k
     await assertWorkers(page, 3);
   }));
 
-test("on a phone, in Korean and without a worker, a finding opens and is accepted with a reason", () => {
+test("on a phone, in Korean and without a worker, a finding opens and is accepted with a reason", daily, () => {
   const prepare = (page) => page.addInitScript(() => Reflect.deleteProperty(globalThis, "Worker"));
   return playground.visit({ lang: "ko", size: sizes.phone, hash, prepare }, async (page) => {
     await pods(page).first().waitFor();
@@ -245,7 +246,7 @@ test("a change of port fails its test, and the advice releases it without a fail
     assert.equal(await page.locator(".users__count--failed b").innerText(), "0");
   }));
 
-test("the test of a change includes a Service from another applied file", () =>
+test("the test of a change includes a Service from another applied file", daily, () =>
   playground.visit({}, async (page) => {
     const [deployment, service] = SHOP.split("---\n");
     await ready(page);

@@ -6,6 +6,7 @@ import { assertAccessible } from "./lib/accessibility.mjs";
 import { openFiles, savedFile } from "./lib/files.mjs";
 import { advance, solved, stored, uiText } from "./lib/player.mjs";
 import { sizes } from "./lib/playground.mjs";
+import { daily } from "./lib/scope.mjs";
 import { button, chooseFromMenu, press, run, see, setSpeed } from "./lib/screen.mjs";
 import { playground, test } from "./lib/test.mjs";
 import { ready } from "./lib/wait.mjs";
@@ -36,7 +37,7 @@ function attempt(lesson, { name, command, met }, finish) {
   });
 }
 
-test("a teacher unticks a goal, edits the saved lesson, and grades a right and a nearly right attempt", async () => {
+test("a teacher unticks a goal, edits the saved lesson, and grades a right and a nearly right attempt", daily, async () => {
   const create = "kubectl create deployment web --image=httpd:2.4 --replicas=2 --port=80";
   const draft = await playground.visit({ size: sizes.laptop, paused: false }, async (page) => {
     await ready(page);

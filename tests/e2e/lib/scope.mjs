@@ -16,3 +16,6 @@ export const twins = (variants) => (isExhaustive ? variants : variants.slice(0, 
  * @param {T[]} further
  */
 export const cases = (usual, further) => (isExhaustive ? [...usual, ...further] : usual);
+
+/** The details of a journey that only `all` runs: a long one, off the main uses of the page. */
+export const daily = { tag: "@daily" };

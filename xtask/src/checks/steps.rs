@@ -180,7 +180,7 @@ impl<'a> Plan<'a> {
         let mut rows: Vec<(&str, &str)> = others.map(|step| (step.name, step.title)).collect();
         if !self.options.is_exhaustive {
             rows.push((ALL, "many seeds, real sites, Firefox, WebKit and the npm package"));
-            rows.push((ALL, "each browser journey in the other language or theme"));
+            rows.push((ALL, "the daily browser journeys, and the other language or theme"));
         }
         rows.iter().map(|(name, title)| format!("cargo xtask test {name:9} {title}")).collect()
     }
