@@ -1,6 +1,7 @@
 //! The tests that run WebAssembly, under Node.js or in a browser.
 
 use std::process::Command;
+use std::thread;
 
 use super::report::Report;
 use super::steps::Options;
@@ -28,21 +29,33 @@ pub fn unit_tests(options: &Options, _report: &mut Report) -> Result<()> {
     let chrome = format!(r#"{{"binary": {binary:?}, "args": {CHROMIUM_FLAGS}}}"#);
     files::write(&capabilities, format!(r#"{{"goog:chromeOptions": {chrome}}}"#))?;
 
-    let mut tests = tools::cargo();
-    if tools::is_ci() {
-        // Clippy compiles the tests, which saves `cargo clippy` checking Leptos once more.
-        rustc_wrapper::install_for_all_crates(&mut tests)?;
-    }
-    // The shipped page's profile, in which Leptos is compiled anyway.
-    tests.args(["test", "--target", tools::WASM_TARGET, "--profile", "page", "--lib"]);
-    for setting in TEST_SETTINGS {
-        tests.args(["--config", &format!("profile.page.package.{setting}")]);
-    }
-    tests.args(["--no-fail-fast", "--package", "orrery-alloc", "--package", "playground"]);
-    tests.env("CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUNNER", tools::bindgen(Bindgen::TestRunner)?);
+    // The tests compile on one core, so their runner is built meanwhile.
+    let mut compile = cargo_test()?;
+    let compiling = thread::spawn(move || run(compile.arg("--no-run")));
+    let runner = tools::bindgen(Bindgen::TestRunner);
+    compiling.join().expect("running a command does not panic")?;
+
+    let mut tests = cargo_test()?;
+    tests.env("CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUNNER", runner?);
     tests.env("CHROMEDRIVER", tools::chromedriver()?);
     tests.env("WASM_BINDGEN_TEST_WEBDRIVER_JSON", capabilities);
     run(tests.arg("--").args(options.filter))
+}
+
+/// Returns the `cargo test` of the allocator and the components.
+fn cargo_test() -> Result<Command> {
+    let mut cargo = tools::cargo();
+    if tools::is_ci() {
+        // Clippy compiles the tests, which saves `cargo clippy` checking Leptos once more.
+        rustc_wrapper::install_for_all_crates(&mut cargo)?;
+    }
+    // The shipped page's profile, in which Leptos is compiled anyway.
+    cargo.args(["test", "--target", tools::WASM_TARGET, "--profile", "page", "--lib"]);
+    for setting in TEST_SETTINGS {
+        cargo.args(["--config", &format!("profile.page.package.{setting}")]);
+    }
+    cargo.args(["--no-fail-fast", "--package", "orrery-alloc", "--package", "playground"]);
+    Ok(cargo)
 }
 
 /// Replays the scenarios and the stored links in the shipped engine.
