@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { assertAccessible } from "./lib/accessibility.mjs";
 import { embedOf, figures, fileOf, frames, trace } from "./lib/figures.mjs";
+import { twins } from "./lib/scope.mjs";
 import { run, see } from "./lib/screen.mjs";
 import { playground, test } from "./lib/test.mjs";
 import { ready } from "./lib/wait.mjs";
@@ -65,7 +66,7 @@ test("each poster has the texts of its figure's first step", async () => {
   // Lines break where this machine's fonts make them.
   const letters = (svg) => [...[...svg.matchAll(/<text [^>]*>([^<]*)/g)].map((it) => it[1]).join("").replaceAll(" ", "")].sort().join("");
   for (const name of Object.keys(figures)) {
-    for (const [lang, ending] of [["en", ""], ["ko", ".narrow"]]) {
+    for (const [lang, ending] of twins([["en", ""], ["ko", ".narrow"]])) {
       const traced = await playground.visit({ ...embedOf(name), lang, size: frames[ending] }, trace);
       const stored = readFileSync(fileOf(name, lang, ending), "utf8");
       assert.equal(letters(stored), letters(traced), `${name} has changed: run \`cargo xtask picture figures\``);

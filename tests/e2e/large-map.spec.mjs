@@ -5,7 +5,7 @@ import { assertAccessible } from "./lib/accessibility.mjs";
 import { lengthenBatches } from "./lib/clock.mjs";
 import { link } from "./lib/link.mjs";
 import { sizes } from "./lib/playground.mjs";
-import { twins } from "./lib/scope.mjs";
+import { daily, twins } from "./lib/scope.mjs";
 import { chooseFromMenu, nodes } from "./lib/screen.mjs";
 import { playground, test } from "./lib/test.mjs";
 import { eventually, idle, ready } from "./lib/wait.mjs";
@@ -71,7 +71,7 @@ for (const [lang, ui] of twins(Object.entries(uiText))) {
     }));
 }
 
-test("10,000 replicas spread evenly over five zones, and rewind", () =>
+test("10,000 replicas spread evenly over five zones, and rewind", daily, () =>
   playground.visit({ hash: "example=large-spread" }, async (page) => {
     const press = (name) => page.locator(".player__foot").getByRole("button", { name }).press("Enter");
     await page.locator(".large").getByText("1,000 nodes · 0 pods", { exact: true }).waitFor();

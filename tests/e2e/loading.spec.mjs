@@ -8,7 +8,7 @@ import { assertAccessible } from "./lib/accessibility.mjs";
 import { apart, inView, uncut, violations } from "./lib/layout.mjs";
 import { failures, files, hold, outage } from "./lib/network.mjs";
 import { sizes, variants } from "./lib/playground.mjs";
-import { cases, isExhaustive, twins } from "./lib/scope.mjs";
+import { cases, daily, isExhaustive, twins } from "./lib/scope.mjs";
 import { chooseFrom, nodes, output, paste, printed, run, see } from "./lib/screen.mjs";
 import { dist } from "./lib/server.mjs";
 import { playground, test, usePlayground } from "./lib/test.mjs";
@@ -209,7 +209,7 @@ const stalling = {
 };
 const stallingSite = usePlayground({ connection: stalling, gzip: true, cacheable: true });
 
-test("a slow download shows its progress, and a stalled one starts again without losing the work", async () => {
+test("a slow download shows its progress, and a stalled one starts again without losing the work", daily, async () => {
   const engine = stalling.next(files.engineWasm);
   const [variant] = variants;
   await stallingSite.visit({ ...variant, size: sizes.laptop, cold: true, failedLoads: [files.engineWasm] }, async (page) => {

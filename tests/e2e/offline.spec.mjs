@@ -207,7 +207,7 @@ test("a new build installs whole or not at all, and waits until the old one's ta
   });
 });
 
-test("a returning reader is offered a new build, keeps the work, and other tabs keep their build", ({ browser }) => {
+test("a returning reader is offered a new build, keeps the work, and other tabs keep their build", daily, ({ browser }) => {
   const files = copyBuild();
   return withSite(browser, files, async (server, open) => {
     const [sheet, oldText] = [server.url + SHEET, readFileSync(join(files, SHEET), "utf8")];
@@ -315,7 +315,7 @@ test("a tab of another build is not taken over", daily, ({ browser }) => {
   });
 });
 
-test("embeds, frames and readers who save data request no worker", ({ browser }) =>
+test("embeds, frames and readers who save data request no worker", daily, ({ browser }) =>
   withSite(browser, dist, async (server, open) => {
     const poster = await open("embed/");
     const embed = await open("?embed=1");

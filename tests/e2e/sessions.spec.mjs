@@ -8,7 +8,7 @@ import { assertAccessible } from "./lib/accessibility.mjs";
 import { TEST_DATE, fixDate, installClock } from "./lib/clock.mjs";
 import { openFiles, savedFile } from "./lib/files.mjs";
 import { advance, uiText } from "./lib/player.mjs";
-import { isExhaustive } from "./lib/scope.mjs";
+import { daily, isExhaustive } from "./lib/scope.mjs";
 import { button, chooseFromMenu, nodes, output, press, printed, run, see, toast } from "./lib/screen.mjs";
 import { fillStorage, quotaSetter, restoreTables, storedEntries } from "./lib/storage.mjs";
 import { playground, test } from "./lib/test.mjs";
@@ -178,7 +178,8 @@ for (const [index, [name, place]] of Object.entries(places).entries()) {
       return INTERRUPTIONS.toSorted((a, b) => rank(a).localeCompare(rank(b)));
     };
     const whenFull = isExhaustive ? shuffled(2) : [INTERRUPTIONS[index]];
-    test(`each answered command in ${name} is kept, or the page warns (seed ${seed})`, () =>
+    const details = name === "the exam" ? {} : daily;
+    test(`each answered command in ${name} is kept, or the page warns (seed ${seed})`, details, () =>
       onDevice(place, async (device) => {
         const journey = new Journey(device, place, await place.start(device));
         for (const action of [...shuffled(1), "fill", ...whenFull]) {
@@ -259,7 +260,7 @@ test("an older tab catches up, and after a conflict the candidate chooses what i
     await rows(first).filter({ hasText: /delete deployment shop.*Copy/ }).waitFor();
   }));
 
-test("without a database the exam works, a look at the past costs no credit, and Recent says what it could not do", () =>
+test("without a database the exam works, a look at the past costs no credit, and Recent says what it could not do", daily, () =>
   onDevice(places["the exam"], async (device) => {
     const block = (tab) => tab.addInitScript(() => Object.defineProperty(globalThis, "indexedDB", { value: undefined }));
     const tab = await device.open("#example=image-pull", block);
@@ -279,7 +280,7 @@ test("without a database the exam works, a look at the past costs no credit, and
     await toast(tab, "may remain").waitFor();
   }));
 
-test("Recent opens, renames and deletes sessions by keyboard, and clears the device", () =>
+test("Recent opens, renames and deletes sessions by keyboard, and clears the device", daily, () =>
   onDevice({ stored: { "orrery.progress": "orrery-progress 1\nsolved roles\n", "other.site": "stays" } }, async (device) => {
     const large = await device.open();
     await large.getByRole("textbox", { name: "Manifest" }).click();

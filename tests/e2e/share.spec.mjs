@@ -5,7 +5,7 @@ import { readFileSync } from "node:fs";
 import { assertAccessible } from "./lib/accessibility.mjs";
 import { link } from "./lib/link.mjs";
 import { sizes } from "./lib/playground.mjs";
-import { cases } from "./lib/scope.mjs";
+import { daily } from "./lib/scope.mjs";
 import { button, openView, pods, press, see } from "./lib/screen.mjs";
 import { playground, test } from "./lib/test.mjs";
 import { idle, ready } from "./lib/wait.mjs";
@@ -122,8 +122,8 @@ test("a lesson is saved as steps, an animation and a video, and stays where it w
     assert.deepEqual(await place(), before);
   }));
 
-test("a story of one's own, or a figure, is saved as an animated GIF", async () => {
-  for (const opened of cases([link("cluster kubeadm\n$ kubectl create configmap a\nwait 1s\n")], ["example=across-nodes"])) {
+test("a figure and a story of one's own are saved as animated GIFs", daily, async () => {
+  for (const opened of ["example=across-nodes", link("cluster kubeadm\n$ kubectl create configmap a\nwait 1s\n")]) {
     await playground.visit({ hash: opened, size: sizes.laptop, motion: "no-preference" }, async (page) => {
       await share(page);
       const gif = await saved(page, "Animated GIF", { timeout: 90_000 });

@@ -205,7 +205,7 @@ test("an embed tests its file and shows a run", () =>
 const SHOP = withPreStop(5);
 const withMovedPort = (text) => text.replaceAll("8080", "9090");
 
-test("a change of port fails its test, and the advice releases it without a failed request", () =>
+test("a change of port fails its test, and the advice releases it without a failed request", daily, () =>
   playground.visit({}, async (page) => {
     await ready(page);
     await apply(page, SHOP);
