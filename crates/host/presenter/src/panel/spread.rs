@@ -1,13 +1,12 @@
 //! *Why this spread?*: where a workload's pods are, and what the scheduler's decisions say of it.
 
-use orrery_api::types::Node;
-use orrery_api::{Object, Resource};
+use orrery_api::Object;
 use orrery_cluster::Record;
 use orrery_diagnosis::spread::{self, Spread as Measured};
 use orrery_diagnosis::{Context, Remedy};
 use orrery_i18n::{Texts, spread as texts};
 use orrery_scheduler as scheduler;
-use orrery_scheduler::explain::{Decided, Decision, Refusal};
+use orrery_scheduler::explain::{Decided, Decision, NodeVerdict, OnNode, Refusal};
 use orrery_view::spread::{Domain, Reason, Spread};
 use orrery_view::story::Deciding;
 use orrery_view::subject::ObjectId;
@@ -91,15 +90,12 @@ fn decisions<'a>(ctx: Context<'a>, pods: &[&Object]) -> Vec<&'a Decision> {
 
 fn reasons(ctx: Context<'_>, pods: &[&Object]) -> Vec<Reason> {
     let decisions = decisions(ctx, pods);
-    let masters = ctx.list(Resource::NODES, "").filter(|it| is_tainted_master(it)).count();
-    // The masters are not in the picture, so their taint explains nothing in it.
-    let is_of_worker =
-        |it: &&Refusal| it.plugin != "TaintToleration" || it.nodes as usize > masters;
     let mut filters: Vec<Texts> = Vec::new();
     let mut scores: Vec<Texts> = Vec::new();
     for decision in &decisions {
         let start = filters.len();
-        for text in decision.refusals.iter().filter(is_of_worker).map(|it| of_filter(it.plugin)) {
+        let refusals = decision.refusals.iter().filter(|it| !is_masters_taint(ctx, decision, it));
+        for text in refusals.map(|it| of_filter(it.plugin)) {
             if !filters[start..].contains(&text) {
                 filters.push(text);
             }
@@ -121,9 +117,15 @@ fn reasons(ctx: Context<'_>, pods: &[&Object]) -> Vec<Reason> {
     reasons
 }
 
-fn is_tainted_master(node: &Object) -> bool {
-    let mut taints = node.get::<Node>().into_iter().flat_map(|it| it.spec.taints.iter());
-    taints.any(|it| it.key == "node-role.kubernetes.io/control-plane")
+/// Returns whether a taint has ruled out masters alone, which are not in the picture.
+fn is_masters_taint(ctx: Context<'_>, decision: &Decision, refusal: &Refusal) -> bool {
+    let topology = ctx.cluster.topology();
+    let is_refused_master = |it: &&NodeVerdict| {
+        matches!(&it.verdict, OnNode::Refused(refused) if refused.status.plugin == refusal.plugin)
+            && topology.host(&it.node).is_some_and(|host| topology.is_master(host))
+    };
+    refusal.plugin == "TaintToleration"
+        && decision.verdicts.iter().filter(is_refused_master).count() >= refusal.nodes as usize
 }
 
 fn of_filter(plugin: &str) -> Texts {

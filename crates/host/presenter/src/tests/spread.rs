@@ -94,3 +94,16 @@ fn the_reasons_name_a_workers_taint_and_a_preferred_anti_affinity() {
     let won = (1, "the score for pod affinity or anti-affinity won");
     assert!(reasons.contains(&won), "{reasons:?}");
 }
+
+#[test]
+fn a_workers_taint_is_a_reason_also_if_the_masters_taint_is_tolerated() {
+    let mut page = Page::new();
+    page.run("kubectl taint node node-3 gpu:NoSchedule");
+    let text = "{apiVersion: apps/v1, kind: Deployment, metadata: {name: web}, spec: {
+        selector: {matchLabels: {app: web}}, template: {metadata: {labels: {app: web}}, spec: {
+        tolerations: [{key: node-role.kubernetes.io/control-plane, operator: Exists}],
+        containers: [{name: web, image: nginx}]}}}}";
+    page.apply_text("web.yaml", text);
+    page.play(20);
+    assert_eq!(spread(&mut page, "web").reasons[0].text, "a taint ruled nodes out");
+}
