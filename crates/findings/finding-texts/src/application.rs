@@ -18,8 +18,8 @@ crate::texts! {
         "The {probe} of `{workload}` runs `{program}`, which Orrery does not know and assumes to succeed. If the image lacks it, the probe fails on a real cluster.",
         "`{workload}`의 {probe}가 실행하는 `{program}`{은} Orrery가 모르는 프로그램이어서 성공한다고 가정합니다. 이미지에 없다면 실제 클러스터에서는 프로브가 실패합니다.";
     reads_placeholder(workload: &str, object: &str) =
-        "`{workload}` reads `{object}`, which is empty or a placeholder. The calls that its real values would configure are missing here.",
-        "`{workload}`{이} 읽는 `{object}`{은} 비어 있거나 더미입니다. 실제 값으로 설정되는 호출은 여기에 나타나지 않습니다.";
+        "`{workload}` reads `{object}`, which is empty or a placeholder. If its real values configure calls, those are missing here.",
+        "`{workload}`{이} 읽는 `{object}`{은} 비어 있거나 더미입니다. 실제 값으로 설정하는 호출이 있다면 여기에는 나타나지 않습니다.";
     IS_PARTIAL = "Orrery examined only a part of this cluster. Select an object to examine it.",
         "클러스터의 일부만 검사했습니다. 다른 오브젝트는 선택하면 검사합니다.";
     CONTROL_PLANE_DOWN = "The pods that are running keep running.", "이미 실행 중인 파드는 계속 동작합니다.";

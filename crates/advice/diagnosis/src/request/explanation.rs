@@ -214,11 +214,11 @@ fn fix(findings: &Findings, workload: Option<&Object>) -> (Texts, Option<(Change
         {
             return (texts::FIX_SLEEP, change(container, ("lifecycle", sleep), texts::ADD_SLEEP));
         }
-        // With a probe, the Service would have no endpoint instead, and for longer.
-        (Cause::NotListeningYet, _) if workload.is_some_and(|it| is_first_pod(findings, it)) => {
-            texts::FIX_FIRST_START
-        }
         (Cause::NotListeningYet, _) if own(&["readinessProbe"]).is_none() => {
+            // With a probe, the Service would have no endpoint instead, and for longer.
+            if workload.is_some_and(|it| is_first_pod(findings, it)) {
+                return (texts::FIX_FIRST_START, None);
+            }
             let probe = probe(findings, &own(&[]).unwrap_or_default());
             return (
                 texts::FIX_PROBE,

@@ -131,8 +131,8 @@ crate::texts! {
         "애플리케이션을 더 빠르게 하거나, `--timeout`으로 클라이언트가 더 오래 기다리게 하세요.";
     FIX_NODE = "No manifest prevents this: a node's pods stay endpoints until it is marked not ready. Spread replicas over nodes, and let clients retry.",
         "매니페스트로는 막을 수 없습니다. 노드가 NotReady로 바뀔 때까지 그 파드는 엔드포인트에 남습니다. 레플리카를 여러 노드에 분산하고 클라이언트가 재시도하게 하세요.";
-    FIX_FIRST_START = "The workload is new, so none of its pods was serving before. Wait until they have started. A readiness probe would not have saved this request, but it protects later rollouts.",
-        "새로 만든 워크로드라서 먼저 응답하던 파드가 없었습니다. 파드가 시작될 때까지 기다리세요. readiness 프로브가 있어도 이 요청은 실패하지만, 이후의 롤아웃에는 도움이 됩니다.";
+    FIX_FIRST_START = "The workload is new, and this is one of its first pods. Wait until they have started. A readiness probe protects later rollouts.",
+        "새로 만든 워크로드의 첫 파드입니다. 파드가 모두 시작될 때까지 기다리세요. readiness 프로브를 넣으면 이후의 롤아웃에 도움이 됩니다.";
     FIX_STARTING = "The Service is new, and has never had a ready pod before. Wait until its pods have started.",
         "새로 만든 서비스라서 준비된 파드가 아직 없었습니다. 파드가 시작될 때까지 기다리세요.";
     FIX_SPEAKER = "If MetalLB has just been installed, wait until its speakers are ready. Otherwise check them, and that an L2Advertisement covers the pool.",
