@@ -43,12 +43,12 @@ impl Manifests {
             let is_current = match file {
                 Some(file) => !later.iter().any(|it| supersedes(it, file)),
                 // A here-document spans several lines, which a button cannot type.
-                None => later.is_empty() && creates_objects(typed) && !typed.contains('\n'),
+                None => later.is_empty() && run.results.creates_objects() && !typed.contains('\n'),
             };
             if is_current && matches!(run.state, RunState::Exited(1..)) {
                 let text = file.and_then(|file| terminal.file(file));
                 let absent = text.map(|text| self.absent(ctx, text)).unwrap_or_default();
-                if !absent.is_empty() || !later.iter().any(|it| creates_objects(&it.line)) {
+                if !absent.is_empty() || !later.iter().any(|it| it.results.creates_objects()) {
                     refusals.push(Refusal {
                         line: file.map_or_else(|| typed.to_owned(), apply_line),
                         file: text.and(file).map(Str::from),
@@ -107,7 +107,7 @@ pub(crate) fn is_creating(ctx: Context<'_>) -> bool {
     started_runs(ctx).any(|run| {
         run.state == RunState::Running
             && run.start.is_some_and(is_recent)
-            && creates_objects(&run.line)
+            && run.results.creates_objects()
     })
 }
 
@@ -117,21 +117,12 @@ fn started_runs(ctx: Context<'_>) -> impl Iterator<Item = &Run> {
     runs.filter(|run| run.start.is_some()).take(COMMANDS_MAX)
 }
 
-/// Returns whether a command line asks kubectl or Helm to create objects.
-pub fn creates_objects(line: &str) -> bool {
-    let has_any = |words: &[&str]| line.split(' ').any(|word| words.contains(&word));
-    has_any(&["kubectl", "k", "helm"])
-        && has_any(&["apply", "create", "run", "install"])
-        && !line.contains("--dry-run")
-}
-
 /// Returns the file that a line applies in its only command, or in the last one of a remedy.
 fn applied_file(run: &Run) -> Option<&str> {
     let file = run.results.files().last().filter(|it| it.command == "apply" && it.is_plain)?;
-    let is_alone = run.results.files().len() == 1 && !run.line.contains([';', '&', '|', '\n']);
     // A remedy patches the objects after it has applied them.
     let last = run.line.rsplit(" && ").find(|it| !it.starts_with("kubectl patch "))?;
-    (is_alone || last == apply_line(&file.name)).then_some(&file.name)
+    (run.applied_file().is_some() || last == apply_line(&file.name)).then_some(&file.name)
 }
 
 /// Returns whether a run has used a file, or is a remedy that is about to apply it.

@@ -4,9 +4,9 @@
 
 use orrery_api::{Key, Object, Resource, Status, Str};
 
-/// Maximum number of writes, and of failures.
+/// Maximum number of writes, of files, and of failures.
 const WRITES_MAX: usize = 1000;
-/// Maximum number of objects, and of files, that were read.
+/// Maximum number of objects that were read.
 const READS_MAX: usize = 100;
 /// Maximum number of declined requests, and of missing programs.
 const MESSAGES_MAX: usize = 8;
@@ -165,6 +165,16 @@ impl Results {
         self.applied().filter(|it| **it == Effect::Unchanged).count()
     }
 
+    /// Returns whether kubectl or Helm was asked to create objects, with or without success.
+    pub fn creates_objects(&self) -> bool {
+        // Helm's writes have no command.
+        let creates = |command: &str| {
+            matches!(command.split(' ').next(), Some("apply" | "create" | "expose" | "run" | ""))
+        };
+        self.files.iter().any(|it| creates(it.command))
+            || self.writes.iter().any(|it| creates(it.command) && it.effect != Effect::Deleted)
+    }
+
     /// Returns the writes of `kubectl delete` that succeeded.
     pub fn deleted(&self) -> impl Iterator<Item = &Write> {
         self.writes.iter().filter(|it| it.command == "delete" && it.effect == Effect::Deleted)
@@ -209,7 +219,7 @@ impl Results {
     /// Adds the use of a file, which replaces its earlier one.
     pub fn add_file(&mut self, file: FileUse) {
         self.files.retain(|it| it.name != file.name);
-        add_new(&mut self.files, file, READS_MAX);
+        add_new(&mut self.files, file, WRITES_MAX);
     }
 
     pub fn add_failure(&mut self, failure: Failure) {

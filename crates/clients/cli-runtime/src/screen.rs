@@ -39,6 +39,11 @@ impl OutputChunk {
         Self { stream: Stream::Out, text: text.into() }
     }
 
+    /// Creates a stderr chunk that is no error.
+    pub fn notice(text: impl Into<Text>) -> Self {
+        Self::err(text.into().into_notice())
+    }
+
     /// Creates a stderr chunk.
     pub fn err(text: impl Into<Text>) -> Self {
         Self { stream: Stream::Err, text: text.into() }

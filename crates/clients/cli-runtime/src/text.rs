@@ -16,6 +16,7 @@ use orrery_sim::Printout;
 pub struct Text {
     text: Printout,
     links: Vec<Link>,
+    is_notice: bool,
 }
 
 /// A range of text that names an object.
@@ -41,7 +42,7 @@ impl Text {
     pub fn link(text: impl Into<String>, resource: Resource, namespace: impl Into<Str>) -> Self {
         let text = text.into();
         let link = Link { start: 0, end: text.len() as u32, resource, namespace: namespace.into() };
-        Self { links: vec![link], text: text.into() }
+        Self { links: vec![link], text: text.into(), is_notice: false }
     }
 
     /// Returns the plain text.
@@ -52,6 +53,17 @@ impl Text {
     /// Returns the plain text, with what it declines.
     pub fn printout(&self) -> &Printout {
         &self.text
+    }
+
+    /// Returns the same text as a warning or a progress line, which is no error although it goes to
+    /// standard error.
+    #[must_use]
+    pub fn into_notice(self) -> Self {
+        Self { is_notice: true, ..self }
+    }
+
+    pub fn is_notice(&self) -> bool {
+        self.is_notice
     }
 
     /// Returns the links in order.
@@ -134,7 +146,7 @@ impl Text {
             end: link.end - start,
             ..link.clone()
         });
-        Self { text: self.as_str()[range].into(), links: links.collect() }
+        Self { text: self.as_str()[range].into(), links: links.collect(), ..*self }
     }
 }
 
@@ -161,7 +173,7 @@ impl TextCursor {
 }
 
 impl From<Text> for TextCursor {
-    fn from(Text { text, links }: Text) -> Self {
+    fn from(Text { text, links, .. }: Text) -> Self {
         Self { text: text.into_string(), links: links.into_iter().peekable(), start: 0 }
     }
 }
@@ -174,7 +186,7 @@ impl Link {
 
 impl From<&str> for Text {
     fn from(text: &str) -> Self {
-        Self { text: text.into(), links: Vec::new() }
+        Printout::from(text).into()
     }
 }
 
@@ -186,7 +198,7 @@ impl From<String> for Text {
 
 impl From<Printout> for Text {
     fn from(text: Printout) -> Self {
-        Self { text, links: Vec::new() }
+        Self { text, ..Self::default() }
     }
 }
 

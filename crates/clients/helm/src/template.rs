@@ -12,6 +12,7 @@ use crate::manifests::{self, with_source};
 use crate::plan::Plan;
 use crate::{Flow, Halt, context, release, schema, semver, values};
 use orrery_api::{Timestamp, Value, quote};
+use orrery_cli_runtime::text::Text;
 use orrery_kubectl::step::Ctx;
 use orrery_sim::{Printout, VecMap, wrap};
 use orrery_userland::glob;
@@ -108,7 +109,7 @@ pub(crate) fn inputs(ctx: &mut Ctx<'_>, invocation: &Invocation) -> Flow<(String
         .into());
     }
     if !chart.metadata.at("deprecated").is_empty() {
-        ctx.eprintln("level=WARN msg=\"this chart is deprecated\"");
+        ctx.notify("level=WARN msg=\"this chart is deprecated\"");
     }
     Ok((name, chart, given))
 }
@@ -176,7 +177,7 @@ pub(crate) fn render(
     if is_waiting {
         return Err(Halt::Waiting);
     }
-    ctx.eprint(log);
+    ctx.eprint(Text::from(log).into_notice());
     let mut files = files?;
     let mut notes = Vec::new();
     let own = format!("{}/templates/NOTES.txt", chart.name());

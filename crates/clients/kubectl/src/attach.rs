@@ -132,14 +132,14 @@ impl AttachOptions {
         let found = find("containers").or_else(|| find("ephemeralContainers"));
         let has_tty = found.is_some_and(|it| it.at("tty").as_bool() == Some(true));
         if self.tty && !has_tty && !self.quiet {
-            ctx.eprintln(format!(
+            ctx.notify(format!(
                 "error: Unable to use a TTY - container {container} did not allocate one"
             ));
         }
         let input = ctx.env().stdin.clone().filter(|_| self.stdin);
         if !self.quiet {
-            ctx.eprintln(RECORDING_NOTICE);
-            ctx.eprintln("If you don't see a command prompt, try pressing enter.");
+            ctx.notify(RECORDING_NOTICE);
+            ctx.notify("If you don't see a command prompt, try pressing enter.");
         }
         let is_interactive = self.stdin && input.is_none();
         let reattach_message = match is_interactive && has_tty && !self.quiet {

@@ -181,7 +181,7 @@ impl Delete {
     /// Resolves, deletes or waits for the next object.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
         for warning in std::mem::take(&mut self.warnings) {
-            ctx.eprintln(warning);
+            ctx.notify(warning);
         }
         if let Some((resource, key, source)) = self.pending.pop() {
             let result = self.delete(ctx, resource, &key, &source)?;
@@ -256,7 +256,7 @@ impl Delete {
         if self.warn_cluster_scope && !resource.info().namespaced {
             self.warn_cluster_scope = false;
             let text = "deleting cluster-scoped resources, not scoped to the provided namespace";
-            ctx.eprintln(format!("Warning: {text}"));
+            ctx.notify(format!("Warning: {text}"));
         }
         if self.dry_run == DryRun::Client {
             // A client-side dry run does not check that the object exists.

@@ -18,6 +18,7 @@ use orrery_api::labels::{FieldSelector, Selector};
 use orrery_api::rpc::{Call, DeleteOptions, Part, Selection};
 use orrery_api::types::Pod;
 use orrery_api::{Key, Object, Resource, quote};
+use orrery_cli_runtime::text::Text;
 use orrery_sim::{Duration, Time, wrap};
 
 pub const COMMAND: Subcommand = Subcommand {
@@ -202,7 +203,7 @@ impl Drain {
             PodDeleteStatus::SkippedMirror | PodDeleteStatus::Blocked(_) => None,
         });
         if !warnings.is_empty() {
-            ctx.eprintln(format!("Warning: {}", warnings.join("; ")));
+            ctx.notify(format!("Warning: {}", warnings.join("; ")));
         }
         let Some(error) =
             Error::aggregate(self.delete_or_evict_pods(ctx, pods_to_delete(statuses))?)
@@ -239,7 +240,7 @@ impl Drain {
         loop {
             let (others, started_first) = pod_selector.split_at(std::mem::take(&mut last));
             for pod in started_first.iter().chain(others).filter(|_| self.evicts) {
-                ctx.eprintln(format!("evicting pod {}{}", pod.key(), self.dry_run.suffix()));
+                ctx.notify(format!("evicting pod {}{}", pod.key(), self.dry_run.suffix()));
             }
             let timed_out = ctx.now() >= end;
             let retry = ctx.now() + EVICTION_RETRY_DELAY;
@@ -300,7 +301,9 @@ impl Drain {
             Err(error) if error.is_not_found() => Ok(true),
             Err(error) if error.is_too_many_requests() => {
                 let reason = error.message();
-                ctx.eprintln(wrap!(reason, "{prefix} (will retry after 5s): {reason}"));
+                let link = Text::link(pod.name(), Resource::PODS, pod.namespace());
+                let rest = wrap!(reason, "\" -n {namespace} (will retry after 5s): {reason}");
+                ctx.eprintln(Text::from("error when evicting pods/\"").with(link).with(rest));
                 Ok(false)
             }
             Err(error) if self.evicts => {

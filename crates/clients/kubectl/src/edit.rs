@@ -132,7 +132,7 @@ impl EditTask {
         let original = self.text();
         let edited = ctx.edit(&original)??;
         if without_comments(&edited).trim().is_empty() {
-            ctx.eprintln("Edit cancelled, saved file was empty.");
+            ctx.notify("Edit cancelled, saved file was empty.");
             return Ok(Next::Exit(0));
         }
         if without_comments(&edited) == without_comments(&original) {
@@ -198,7 +198,7 @@ impl EditTask {
         if self.rejected_text.is_some() {
             return Err(Error::plain("Edit cancelled, no valid changes were saved.").into());
         }
-        ctx.eprintln("Edit cancelled, no changes made.");
+        ctx.notify("Edit cancelled, no changes made.");
         Ok(Next::Exit(0))
     }
 

@@ -114,7 +114,7 @@ impl Events {
             return Ok(Next::Again);
         }
         if events.is_empty() {
-            ctx.eprintln(match self.all_namespaces {
+            ctx.notify(match self.all_namespaces {
                 true => "No events found.".to_owned(),
                 false => format!("No events found in {namespace} namespace."),
             });

@@ -277,7 +277,7 @@ impl Get {
         let rows: usize = tables.iter().map(|table| table.rows.len()).sum();
         if rows == 0 {
             if self.walk.errors.is_empty() && !self.ignore_not_found {
-                ctx.eprintln(self.no_resources_message(ctx.env()));
+                ctx.notify(self.no_resources_message(ctx.env()));
             }
             return Ok(());
         }

@@ -242,7 +242,7 @@ impl Logs {
                 if pods.len() > 1 && !self.all_pods {
                     let count = pods.len();
                     let first = pods[0].name();
-                    ctx.eprintln(format!("Found {count} pods, using pod/{first}"));
+                    ctx.notify(format!("Found {count} pods, using pod/{first}"));
                     pods.truncate(1);
                 }
                 pods
@@ -254,7 +254,7 @@ impl Logs {
                 let (pods, _) = ctx.list(Selection { namespace, labels, ..everything })??;
                 if pods.iter().next().is_none() {
                     let namespace = &ctx.env().globals.namespace;
-                    ctx.eprintln(format!("No resources found in {namespace} namespace."));
+                    ctx.notify(format!("No resources found in {namespace} namespace."));
                 }
                 pods.iter().cloned().collect()
             }
@@ -320,13 +320,13 @@ fn select_container(
             return Ok(annotated.to_owned());
         }
         let quoted = quote(annotated);
-        ctx.eprintln(format!("Default container name {quoted} not found in pod {pod_name}"));
+        ctx.notify(format!("Default container name {quoted} not found in pod {pod_name}"));
     }
     if requested.is_empty() {
         let first = all.first().map_or("", |(name, _)| name);
         if all.len() > 1 && !quiet {
             let first = quote(first);
-            ctx.eprintln(format!("Defaulted container {first} out of: {labels}"));
+            ctx.notify(format!("Defaulted container {first} out of: {labels}"));
         }
         return Ok(first.to_owned());
     }

@@ -325,12 +325,17 @@ impl<'a> Ctx<'a> {
         self.output.push(OutputChunk::err(text));
     }
 
+    /// Prints a line to stderr that is no error.
+    pub fn notify(&mut self, line: impl Into<Text>) {
+        self.eprintln(line.into().into_notice());
+    }
+
     /// Prints a warning unless the same one was already printed.
     pub fn warn(&mut self, warning: impl Into<Printout>) {
         let warning: Printout = warning.into();
         if !self.warned.iter().any(|earlier| earlier == warning.as_str()) {
             self.warned.push(warning.as_str().into());
-            self.eprintln(wrap!(warning, "Warning: {warning}"));
+            self.notify(wrap!(warning, "Warning: {warning}"));
         }
     }
 

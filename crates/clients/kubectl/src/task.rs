@@ -237,7 +237,7 @@ impl Local {
     ) -> Task {
         let text = line.into().with("\n");
         let config = Some(config);
-        let stderr = warning.into();
+        let stderr = Text::into_notice(warning.into());
         Task::Local(Self { text, stderr, config, ..Self::empty(Ok(Next::Exit(0))) })
     }
 

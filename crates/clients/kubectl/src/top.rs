@@ -185,7 +185,7 @@ impl Top {
         if !pods.is_empty() {
             return Err(Error::plain("metrics not available yet").into());
         }
-        ctx.eprintln(match self.all_namespaces {
+        ctx.notify(match self.all_namespaces {
             true => "No resources found".to_owned(),
             false => format!("No resources found in {namespace} namespace."),
         });

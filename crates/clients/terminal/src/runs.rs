@@ -41,6 +41,16 @@ pub struct Run {
     pub results: Arc<Results>,
 }
 
+impl Run {
+    /// Returns the file of a line that does nothing but apply it.
+    #[doc(hidden)]
+    pub fn applied_file(&self) -> Option<&str> {
+        let [file] = self.results.files() else { return None };
+        let is_one_command = !self.line.contains([';', '&', '|', '\n']);
+        (is_one_command && file.command == "apply" && file.is_plain).then_some(&file.name)
+    }
+}
+
 /// Where and when a line started.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct RunStart {

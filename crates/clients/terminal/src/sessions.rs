@@ -9,6 +9,7 @@ use std::sync::Arc;
 use super::Terminal;
 use super::host::{self, HostRequest, HostResult, RemoteMachine};
 use orrery_cli_runtime::files::Files;
+use orrery_cli_runtime::text::Text;
 use orrery_sim::{HostId, Time};
 use orrery_userland::files::VirtualFiles;
 use orrery_userland::net::{NetRequest, NetResult};
@@ -45,7 +46,11 @@ impl Terminal {
             match result {
                 HostResult::Done(output, code) => {
                     for (stream, text) in output {
+                        // A program that succeeds prints no error.
+                        self.world.rich_text =
+                            (code == 0).then(|| Text::from(text.clone()).into_notice());
                         self.machine.write_output(id, stream, &text, &mut self.world);
+                        self.world.rich_text = None;
                     }
                     self.machine.finish(id, code);
                 }

@@ -15,15 +15,6 @@ pub(crate) fn brief_line(line: &str) -> String {
     shorten(line, 80).replace('\n', " ")
 }
 
-/// Returns the file of a line that does nothing but apply it.
-pub(crate) fn applied_file(line: &str) -> Option<&str> {
-    let word = line.strip_prefix("kubectl apply -f ")?;
-    match word.strip_prefix('\'').and_then(|rest| rest.strip_suffix('\'')) {
-        Some(file) => (!file.contains('\'')).then_some(file),
-        None => (!word.contains([' ', '\n', ';', '&', '|', '<', '>'])).then_some(word),
-    }
-}
-
 /// Returns whether the server accepted any object of a `kubectl apply`.
 pub(crate) fn has_applied_any(run: &Run) -> bool {
     run.results.changed() + run.results.unchanged() > 0
@@ -37,7 +28,7 @@ pub(crate) fn is_code_query(command: &Command) -> bool {
 /// Returns the event that says what a command line did.
 pub(crate) fn run_event(run: &Run) -> ActivityEvent {
     let line = brief_line(&run.line);
-    match (run.state, applied_file(&run.line)) {
+    match (run.state, run.applied_file()) {
         _ if run.line == CODE_QUERY => did(blocks::READ_EXIT_CODE),
         (RunState::Waiting, _) => did(shells::waits(&line)),
         (RunState::Discarded, _) => did(shells::discarded(&line)),

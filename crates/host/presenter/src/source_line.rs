@@ -2,6 +2,8 @@
 //!
 //! Invariant: the text of a line never has a value of a Secret.
 
+use std::sync::Arc;
+
 use orrery_api::{Object, Step, Value};
 use orrery_cluster::{Command, Session};
 use orrery_edit::value_at;
@@ -27,13 +29,13 @@ pub(crate) fn find_with_value(
     object: &Object,
     path: &[Step],
 ) -> Option<(SourceLine, Value)> {
-    let mut later_lines: Vec<&str> = Vec::new();
+    let mut later_lines: Vec<&Arc<Command>> = Vec::new();
     for issued in session.done().iter().rev() {
         match &*issued.command {
-            Command::Type { line } => later_lines.push(line),
+            Command::Type { .. } => later_lines.push(&issued.command),
             Command::Write { name, text }
                 if text.contains(object.name())
-                    && later_lines.iter().any(|line| applies(line, name)) =>
+                    && later_lines.iter().any(|line| applies(session, line, name)) =>
             {
                 for document in read(text).0.iter().rev() {
                     if let Some(start) = path_of_manifest(&document.value, object) {
@@ -49,15 +51,10 @@ pub(crate) fn find_with_value(
     None
 }
 
-/// Returns whether a command line applies a file, or a directory that has it.
-fn applies(line: &str, file: &str) -> bool {
-    let is_directory = |word: &str| {
-        let directory = word.trim_start_matches("./").trim_end_matches('/');
-        matches!(word, "." | "./")
-            || file.strip_prefix(directory).is_some_and(|rest| rest.starts_with('/'))
-    };
-    line.split(' ').any(|word| matches!(word, "apply" | "create" | "replace"))
-        && (line.contains(file) || line.split(' ').any(is_directory))
+/// Returns whether a command has written the objects of a file to the cluster.
+fn applies(session: &Session, command: &Arc<Command>, file: &str) -> bool {
+    let mut files = session.run_of(command).into_iter().flat_map(|run| run.results.files());
+    files.any(|it| it.name == file && it.command != "delete")
 }
 
 /// Returns where a document defines an object: at its root, or in an item of a list.

@@ -19,6 +19,7 @@ use crate::release::Release;
 use crate::{Flow, Halt, context, deploy, inspect, lint, local, repo, revert, template};
 use orrery_api::rpc::Propagation;
 use orrery_api::{Str, quote};
+use orrery_cli_runtime::text::Text;
 use orrery_kubectl::guest::Guest;
 use orrery_kubectl::step::{self, Ctx, Next, Stop};
 use orrery_sim::{Duration, Printout, Time, wrap};
@@ -165,7 +166,7 @@ impl Plan {
     fn command(&mut self, ctx: &mut Ctx<'_>, has_crds: bool) -> Flow<()> {
         let invocation = self.invocation.clone();
         if !has_crds && !invocation.deprecations().is_empty() {
-            ctx.eprint(invocation.deprecations());
+            ctx.eprint(Text::from(invocation.deprecations()).into_notice());
         }
         let mut words = invocation.path.split(' ').skip(1);
         let verb = words.next().unwrap_or_default();

@@ -195,7 +195,7 @@ impl Apply {
     /// Applies the next object.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
         for warning in std::mem::take(&mut self.warnings) {
-            ctx.eprintln(warning);
+            ctx.notify(warning);
         }
         let targets = self.targets.clone();
         let Some(target) = targets.get(self.next) else { return self.finish(ctx) };
@@ -385,7 +385,7 @@ impl Apply {
         let info = manifest.resource.info();
         let name = manifest.key.name();
         let plural = info.plural;
-        ctx.eprintln(format!(
+        ctx.notify(format!(
             "Warning: resource {plural}/{name} is missing the {LAST_APPLIED} annotation which is \
              required by kubectl apply. kubectl apply should only be used on resources created \
              declaratively by either kubectl create --save-config or kubectl apply. The missing \

@@ -157,7 +157,7 @@ impl CanI {
             return Ok(Next::Exit(0));
         };
         for warning in &self.warnings {
-            ctx.eprintln(format!("Warning: {warning}\n"));
+            ctx.notify(format!("Warning: {warning}\n"));
         }
         let call = Call::Review(Review::Access(user, access.clone()));
         let response = ctx.request(call, RequestOptions::default())?;

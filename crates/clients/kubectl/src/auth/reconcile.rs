@@ -146,7 +146,7 @@ impl Reconcile {
             true => ", but object opted out (rbac.authorization.kubernetes.io/autoupdate: false)",
             false => "",
         };
-        ctx.eprintln(format!("\treconciliation required {operation}{caveat}"));
+        ctx.notify(format!("\treconciliation required {operation}{caveat}"));
         let is_role = matches!(manifest.resource, Resource::ROLES | Resource::CLUSTERROLES);
         let field = if is_role { "rules" } else { "subjects" };
         let remove_extra = if is_role { self.remove_extra.0 } else { self.remove_extra.1 };
@@ -155,9 +155,9 @@ impl Reconcile {
             if list.is_empty() || which == "extra" && !remove_extra {
                 continue;
             }
-            ctx.eprintln(format!("\t{which} {field} {done}:"));
+            ctx.notify(format!("\t{which} {field} {done}:"));
             let format_item = if is_role { rules::go_rule } else { rules::go_subject };
-            list.iter().for_each(|item| ctx.eprintln(format!("\t\t{}", format_item(item))));
+            list.iter().for_each(|item| ctx.notify(format!("\t\t{}", format_item(item))));
         }
         Ok(())
     }

@@ -123,7 +123,7 @@ impl Create {
     /// Creates the next object.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
         for warning in std::mem::take(&mut self.warnings) {
-            ctx.eprintln(format!("Warning: {warning}"));
+            ctx.notify(format!("Warning: {warning}"));
         }
         let targets = self.targets.clone();
         let should_stop = self.deferred.is_some() && !self.errors.is_empty();

@@ -166,7 +166,7 @@ impl DescribeTask {
         }
         self.walk.finish()?;
         if self.count == 0 {
-            ctx.eprintln(self.no_resources_message(ctx.env()));
+            ctx.notify(self.no_resources_message(ctx.env()));
         }
         Ok(Next::Exit(0))
     }

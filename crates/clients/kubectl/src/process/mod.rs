@@ -584,7 +584,7 @@ fn prepare_command(
                 CommandEnv { field_manager: command::field_manager(&invocation), ..env(globals) };
             let task = (invocation.command.start)(&invocation, &env);
             startup_warnings
-                .extend(env.warning.get().map(|warning| OutputChunk::err(warning.clone())));
+                .extend(env.warning.get().map(|warning| OutputChunk::notice(warning.clone())));
             (env, task.unwrap_or_else(Local::fail), startup_warnings)
         }
         Err(error) => (env(Globals::default()), Local::fail(error), startup_warnings),

@@ -32,7 +32,7 @@ fn finish(walk: &mut Walk, ctx: &mut Ctx<'_>) -> Flow<Next> {
     walk.finish()?;
     if walk.count == 0 {
         let namespace = &ctx.env().globals.namespace;
-        ctx.eprintln(format!("No resources found in {namespace} namespace."));
+        ctx.notify(format!("No resources found in {namespace} namespace."));
     }
     Ok(Next::Exit(0))
 }

@@ -25,24 +25,13 @@ use orrery_view::editor::FileView;
 use orrery_view::subject::Subject;
 
 use super::activity;
-use super::command_events::{applied_file, brief_line};
+use super::command_events::brief_line;
 use super::lookup::all_served;
 use super::names::object_id;
 use hints::korean_hint;
 
 /// Maximum lines emitted per frame: a full screen at once would block the page for half a second.
 const LINES_PER_FRAME: usize = 50;
-/// The beginnings of the lines that programs write to standard error while they succeed.
-const NOT_ERRORS: [&str; 8] = [
-    "Orrery loaded ",
-    "* Orrery ",
-    "evicting pod",
-    "Warning: ",
-    "No resources found",
-    "Defaulted container",
-    "If you don't see",
-    "All commands and output",
-];
 
 /// The number of the latest lines that are listed while they wait.
 const WAITING_SHOWN: usize = 3;
@@ -309,7 +298,7 @@ impl ShellScreen {
                 HintKind::Slip => true,
                 HintKind::Assumption | HintKind::Elsewhere => wanted != Hints::Slips,
                 // The list is about to show what an applied file needs.
-                HintKind::Need => wanted == Hints::All && applied_file(&run.line).is_none(),
+                HintKind::Need => wanted == Hints::All && run.applied_file().is_none(),
             });
             self.pending.extend(hints.iter().flat_map(hint_lines));
         }
@@ -394,9 +383,7 @@ fn line_view(line: &terminal::Line, command: &dyn Fn() -> Option<u32>) -> Line {
         // Input to another shell or program keeps that program's prompt.
         Stream::Typed => LineKind::Output,
         Stream::Out => LineKind::Output,
-        Stream::Err if NOT_ERRORS.iter().any(|it| line.text.as_str().starts_with(it)) => {
-            LineKind::Output
-        }
+        Stream::Err if line.text.is_notice() => LineKind::Output,
         Stream::Err => LineKind::Error,
     };
     let text = line.text.as_str();

@@ -11,7 +11,7 @@ use orrery_terminal::{Run, RunState};
 use orrery_ui_model::console::ConsoleChange;
 use orrery_view::story::ActivityEvent;
 
-use crate::command_events::{applied_file, brief_line, has_applied_any, run_event};
+use crate::command_events::{brief_line, has_applied_any, run_event};
 use crate::console;
 use crate::context::{Context, notice};
 use crate::work::Work;
@@ -127,9 +127,7 @@ impl Presses {
         let text = match run.state {
             RunState::Waiting if is_full => texts::all_busy,
             RunState::Waiting if is_paused => texts::paused_before,
-            RunState::Running if is_paused && applied_file(&run.line).is_some() => {
-                texts::paused_during
-            }
+            RunState::Running if is_paused && run.applied_file().is_some() => texts::paused_during,
             _ => return false,
         };
         out.push(notice(text(&brief_line(&run.line))));
@@ -145,7 +143,7 @@ impl Presses {
     ) {
         // The page shows kubectl's own refusal of a file. A lesson and the Raft view run commands
         // that are meant to fail, and explain them.
-        let is_explained = match applied_file(&run.line) {
+        let is_explained = match run.applied_file() {
             _ if run.state == RunState::Discarded => false,
             Some(_) => !has_applied_any(run),
             None => is_in_raft || cx.has_player,

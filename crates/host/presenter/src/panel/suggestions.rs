@@ -2,12 +2,12 @@
 
 use orrery_api::Resource;
 use orrery_api::types::Service;
-use orrery_cluster::{Command, Session};
-use orrery_diagnosis::applied::creates_objects;
+use orrery_cluster::Session;
 use orrery_i18n::{
     Lang, chrome, inspector as texts, operations as operations_texts, pod_card, traffic,
 };
 use orrery_sim::Duration;
+use orrery_terminal::results::{Effect, Write};
 use orrery_ui_model::actions::{MenuAction, MenuItem};
 use orrery_ui_model::intent::Intent;
 use orrery_ui_model::operations;
@@ -137,17 +137,17 @@ impl Suggester<'_> {
 
     /// Returns the index of the command that created a workload.
     fn creation_of(&self, id: &ObjectId) -> Option<usize> {
-        let created = served(self.session.cluster(), id)?.meta().creation_timestamp?;
+        let object = served(self.session.cluster(), id)?;
+        let created = object.meta().creation_timestamp?;
         // Creation times are whole seconds.
         let until = created.time() + Duration::from_secs(1);
         let done = self.session.done();
         let before = &done[..done.partition_point(|it| it.at.time < until)];
         before.iter().enumerate().rev().take(SEARCHED_MAX).find_map(|(number, issued)| {
-            let Command::Type { line } = &*issued.command else { return None };
-            // Another shell may have created something else in the same second.
-            let signs = [id.name.as_str(), " -f", " --filename", " -k", " --kustomize", "helm "];
-            let may_be_its = signs.iter().any(|sign| line.contains(*sign));
-            (may_be_its && creates_objects(line)).then_some(number)
+            let mut writes = self.session.run_of(&issued.command)?.results.writes().iter();
+            let is_its =
+                |write: &Write| write.resource == object.resource() && write.key == object.key();
+            writes.any(|it| is_its(it) && it.effect == Effect::Created).then_some(number)
         })
     }
 }
