@@ -42,6 +42,7 @@ pub mod plugins;
 pub mod pod;
 mod pod_counts;
 pub mod queue;
+pub mod reasons;
 mod record;
 mod released;
 pub mod resources;

@@ -162,31 +162,9 @@ impl PodView {
     }
 }
 
-/// Returns the list of reasons in the scheduler's message, without those for preemption.
-pub(crate) fn reasons_in(message: &str) -> Option<&str> {
-    let (_, rest) = message.split_once(" are available: ")?;
-    Some(rest.split(". ").next()?.trim_end_matches('.'))
-}
-
-/// Returns the first reason in the scheduler's message, without its count. Taints come last,
-/// because the masters' are in every message.
-pub fn first_reason(message: &str) -> &str {
-    let reasons = reasons_in(message).unwrap_or(message).split(", ");
-    let first = reasons.min_by_key(|it| it.contains("untolerated taint")).unwrap_or_default();
-    first.trim_start_matches(|it: char| it.is_ascii_digit()).trim_start()
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn a_taint_yields_to_any_other_reason() {
-        let message = "0/6 nodes are available: 3 node(s) had untolerated taint(s), 3 node(s) were \
-            unschedulable. preemption: 0/6 nodes are available: 6 Preemption is not helpful.";
-        assert_eq!(first_reason(message), "node(s) were unschedulable");
-        assert_eq!(first_reason("no nodes available"), "no nodes available");
-    }
 
     #[test]
     fn every_status_has_a_display_state() {

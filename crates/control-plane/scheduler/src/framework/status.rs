@@ -163,7 +163,7 @@ impl Diagnosis {
     /// Formats the message for the pod's condition and events. Models
     /// pkg/scheduler/framework/types.go FitError.Error.
     pub fn message(&self) -> String {
-        let mut text = format!("0/{} nodes are available:", self.nodes);
+        let mut text = format!("0/{}{}", self.nodes, crate::reasons::AVAILABLE);
         if let Some(message) = &self.pre_filter {
             text.push_str(&format!(" {message}."));
         } else {

@@ -63,7 +63,7 @@ impl PreFilter for TaintToleration {
 impl Filter for TaintFilter<'_> {
     fn filter(&self, node: &NodeInfo) -> Result<(), Status> {
         if !node.taints().is_empty() && has_untolerated_taint(node.taints(), self.0) {
-            return Err(Status::unresolvable(Str::new_static("node(s) had untolerated taint(s)")));
+            return Err(Status::unresolvable(Str::new_static(crate::reasons::UNTOLERATED_TAINT)));
         }
         Ok(())
     }

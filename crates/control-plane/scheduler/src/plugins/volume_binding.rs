@@ -144,7 +144,7 @@ impl<'a> PodClaims<'a> {
             }
         }
         if has_unbound_immediate {
-            return Err(Str::new_static("pod has unbound immediate PersistentVolumeClaims"));
+            return Err(Str::new_static(crate::reasons::UNBOUND_CLAIM));
         }
         // The smallest request is matched first.
         claims.delayed.shared_sort_by_cached_key(|claim| volumes::request(claim));

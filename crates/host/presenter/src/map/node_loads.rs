@@ -8,9 +8,10 @@ use smol_str::SmolStr;
 use orrery_api::Object;
 use orrery_api::types::{Node, Pod};
 use orrery_cluster::{Topology, ZONE_LABEL};
+use orrery_scheduler::reasons::main_reason;
 use orrery_sim::{HostId, VecMap, VecSet};
 use orrery_view::node::NodeCondition;
-use orrery_view::overview::{PodCounts, PodState, main_reason};
+use orrery_view::overview::{PodCounts, PodState};
 use orrery_view::pod::PodDisplayState;
 use orrery_view::subject::{ObjectId, is_system};
 

@@ -3,10 +3,11 @@
 use smol_str::SmolStr;
 
 use orrery_api::Object;
+use orrery_scheduler::reasons::{UNBOUND_CLAIM, main_reason};
 use orrery_sim::{SharedSort, VecMap};
 use orrery_view::object::ObjectView;
 use orrery_view::owners::SYSTEM_COLOUR;
-use orrery_view::pod::{OwnerSlot, PodDisplayState, PodView, first_reason};
+use orrery_view::pod::{OwnerSlot, PodDisplayState, PodView};
 use orrery_view::rollout;
 use orrery_view::stored::{
     CHILDREN_MAX, CommandEffects, Contents, Detail, Effect, OBJECTS_MAX, Query, StoredObject,
@@ -243,12 +244,12 @@ fn record(pod: &PodView, hides_causes: bool) -> StoredObject {
     StoredObject { trouble, ..StoredObject::new(pod.object(), detail) }
 }
 
-/// Returns the first reason of the scheduler's message, without the number of nodes.
+/// Returns the main reason of the scheduler's message, in the few words that fit a row.
 fn short_reason(message: &str) -> SmolStr {
-    if message.contains("unbound immediate PersistentVolumeClaims") {
-        return "unbound PVC".into();
+    match main_reason(message) {
+        UNBOUND_CLAIM => "unbound PVC".into(),
+        other => other.into(),
     }
-    first_reason(message).into()
 }
 
 /// Returns the first trouble among an owner's children, with the number of pods that have its kind.

@@ -12,7 +12,7 @@ use smol_str::SmolStr;
 
 use super::node::NodeCondition;
 use super::order;
-use super::pod::{OwnerSlot, reasons_in};
+use super::pod::OwnerSlot;
 use super::subject::ObjectId;
 
 /// Maximum number of workers that the map draws as cards.
@@ -237,16 +237,6 @@ impl Overview {
     }
 }
 
-/// Returns the reason in a scheduler's message that excluded the most nodes, without its count.
-pub fn main_reason(message: &str) -> &str {
-    let Some(reasons) = reasons_in(message) else { return message };
-    let counted = reasons.split(", ").filter_map(|reason| {
-        let (count, text) = reason.split_once(' ')?;
-        Some((count.parse::<u32>().ok()?, text))
-    });
-    counted.max_by_key(|(count, _)| *count).map_or(reasons, |(_, text)| text)
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -266,15 +256,5 @@ mod tests {
         assert_eq!((totals.pods_total(), totals.updated_percent()), (12, Some(25)));
         let names: Vec<_> = zone.cells_by_urgency().iter().map(|cell| &cell.name).collect();
         assert_eq!(names, ["a-2", "a-3", "a-0", "a-1"]);
-    }
-
-    #[test]
-    fn the_main_reason_excluded_the_most_nodes() {
-        let message = "0/9 nodes are available: 3 node(s) had untolerated taint(s), 6 Insufficient \
-                       cpu. preemption: 0/9 nodes are available: 9 No preemption victims found.";
-        assert_eq!(main_reason(message), "Insufficient cpu");
-        let unbound = "0/9 nodes are available: pod has unbound immediate PersistentVolumeClaims.";
-        assert_eq!(main_reason(unbound), "pod has unbound immediate PersistentVolumeClaims");
-        assert_eq!(main_reason("Scheduling is blocked"), "Scheduling is blocked");
     }
 }
