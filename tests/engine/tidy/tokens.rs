@@ -35,13 +35,8 @@ const EXPLAINERS: [&str; 4] = [
     "crates/check/stress/src/",
     "crates/host/presenter/src/",
 ];
-/// The files there that still search a message. The list may only shrink.
-const SEARCHERS: [&str; 4] = [
-    "load/src/render/redact.rs",
-    "stress/src/suite/mod.rs",
-    "stress/src/change/blame/rank.rs",
-    "presenter/src/stored/contents.rs",
-];
+/// The file there that searches messages, for passwords to mask. It decides no result.
+const SEARCHERS: [&str; 1] = ["load/src/render/redact.rs"];
 /// The names of a program's text, and the methods that search one.
 const MESSAGES: [&str; 3] = ["message", "output", "evidence"];
 const SEARCHES: [&str; 5] = ["contains", "starts_with", "ends_with", "split_once", "strip_prefix"];

@@ -220,7 +220,7 @@ fn pull_error(ctx: Context<'_>, it: PodContainer<'_>, message: &str) -> Diagnosi
         // A Job's template is immutable.
         button.filter(|_| owner.resource() != Resource::JOBS)
     };
-    let found = match (last.map(|it| it.0), reference.tag.as_deref()) {
+    let mut found = match (last.map(|it| it.0), reference.tag.as_deref()) {
         (Some(PullFailure::UnknownRegistry), _) => {
             let stand_in = missing_images::stand_in(image);
             let found = ctx.diagnosis(texts::image_registry(&reference.domain, &stand_in));
@@ -241,6 +241,7 @@ fn pull_error(ctx: Context<'_>, it: PodContainer<'_>, message: &str) -> Diagnosi
         }
         _ => local_image::offer(ctx, it, texts::image_pull(image)),
     };
+    found.names.push(image.to_owned());
     // The status has a back-off prefix, which comes and goes with each attempt.
     found.evidence(last.map_or(message.into(), |it| it.1.clone()))
 }

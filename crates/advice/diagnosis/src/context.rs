@@ -192,6 +192,7 @@ impl<'a> Context<'a> {
     pub(super) fn diagnosis(self, fault: Fault) -> Diagnosis {
         Diagnosis {
             state: fault.state,
+            names: fault.cause.values().to_vec(),
             cause: self.format(fault.cause),
             fix: self.format(fault.fix),
             ..Diagnosis::default()

@@ -137,6 +137,8 @@ pub struct Diagnosis {
     pub state: State,
     /// The headline. Names and commands are between backticks.
     pub cause: String,
+    /// The objects, keys, images and programs that the headline is about.
+    pub names: Vec<String>,
     /// The effect on the diagnosed object, if the fault is another object's.
     pub effect: String,
     /// The verbatim message or log line that shows the fault.

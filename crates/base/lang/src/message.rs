@@ -57,6 +57,11 @@ impl Message {
         }
     }
 
+    /// Returns the values of its arguments.
+    pub fn values(&self) -> &[String] {
+        &self.values
+    }
+
     /// Returns the text with every argument in full.
     pub fn text(&self, lang: Lang) -> String {
         self.format(lang, usize::MAX)

@@ -13,6 +13,7 @@ use orrery_diagnosis::applied::apply_line;
 use orrery_lang::Lang;
 use orrery_manifest::to_yaml;
 use orrery_terminal::results::{Effect, Failure, Write};
+use orrery_terminal::{Stream, Text};
 
 /// The longest time that anything is waited for.
 pub const PATIENCE: Duration = Duration::from_secs(600);
@@ -68,7 +69,7 @@ impl Driver {
         let screen = self.cluster.terminal().screen();
         let number = screen.commands_end().checked_sub(1)?;
         let (_, code) = screen.command(number)?.ended?;
-        Some(if code == 0 { Ok(screen.output(number)) } else { Err(screen.output(number)) })
+        Some(if code == 0 { Ok(self.output()) } else { Err(self.output()) })
     }
 
     /// Returns the errors of kubectl and Helm in the last command line.
@@ -85,10 +86,18 @@ impl Driver {
         })
     }
 
-    /// Returns what the last command line has printed so far.
+    /// Returns what the last command line has printed so far, without the terminal's hints.
+    pub fn lines(&self) -> impl Iterator<Item = &Text> {
+        let terminal = self.cluster.terminal();
+        let last = terminal.screen().commands_end().saturating_sub(1);
+        let printed = terminal.screen().lines().filter(move |(at, line)| {
+            line.command == last && line.stream != Stream::Typed && terminal.hint_at(*at).is_none()
+        });
+        printed.map(|(_, line)| &line.text)
+    }
+
     pub fn output(&self) -> String {
-        let screen = self.cluster.terminal().screen();
-        screen.output(screen.commands_end().saturating_sub(1))
+        self.lines().flat_map(|line| [line.as_str(), "\n"]).collect()
     }
 
     /// Runs a command line to its end.

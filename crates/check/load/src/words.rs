@@ -14,30 +14,46 @@ pub fn say(lang: Lang, message: impl Into<Message>) -> String {
 
 /// The reason why a stress test cannot run. It displays in English.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Error(#[doc(hidden)] pub Words);
+pub struct Error(
+    #[doc(hidden)] pub Words,
+    /// The place with which it begins; empty if it names none.
+    String,
+);
+
+impl From<Words> for Error {
+    fn from(words: Words) -> Self {
+        Self(words, String::new())
+    }
+}
 
 impl Error {
     #[doc(hidden)]
     pub fn new(message: impl Into<Message>) -> Self {
-        Self(both(message))
+        both(message).into()
     }
 
     /// Creates an error from a program's own message, which is never translated.
     #[doc(hidden)]
     pub fn verbatim(message: &str) -> Self {
-        Self(in_each(|_| message.trim_end().to_owned()))
+        in_each(|_| message.trim_end().to_owned()).into()
     }
 
     /// Creates an error with a line for each sentence.
     #[doc(hidden)]
     pub fn lines<'a>(all: impl Iterator<Item = &'a Words> + Clone) -> Self {
-        Self(in_each(|lang| all.clone().map(|it| it[lang].as_str()).collect::<Vec<_>>().join("\n")))
+        in_each(|lang| Vec::from_iter(all.clone().map(|it| it[lang].as_str())).join("\n")).into()
     }
 
     /// Puts the place of the error, such as `shop.yaml:12`, before its message.
     #[doc(hidden)]
     pub fn at(self, place: &str) -> Self {
-        Self(self.0.map(|message| format!("{place}: {message}")))
+        Self(self.0.map(|message| format!("{place}: {message}")), place.to_owned())
+    }
+
+    /// Returns whether its place is in a file or a folder.
+    #[doc(hidden)]
+    pub fn is_in(&self, path: &str) -> bool {
+        self.1.strip_prefix(path).is_some_and(|it| it.is_empty() || it.starts_with([':', '/']))
     }
 
     /// Returns the message in a language.

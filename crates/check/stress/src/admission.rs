@@ -160,7 +160,7 @@ fn is_variable(text: &str) -> bool {
 
 fn refusal(input: &Input, item: &Item, error: (&str, Option<Status>), ground: Ground) -> Refusal {
     let (output, status) = error;
-    let mut lines: Vec<&str> = output.lines().filter(|line| !line.starts_with("hint:")).collect();
+    let mut lines: Vec<&str> = output.lines().collect();
     if lines.len() > LINES_MAX {
         lines.truncate(LINES_MAX);
         lines.push("…");
@@ -176,7 +176,7 @@ fn refusal(input: &Input, item: &Item, error: (&str, Option<Status>), ground: Gr
         status,
         unfilled: variable.map(|it| Error::new(texts::unfilled_variable(&item.label(), &it))),
         output: in_each(|_| output.clone()),
-        error: Error(in_each(|lang| {
+        error: Error::from(in_each(|lang| {
             format!("{} {output}", texts::refused(&item.label()).text(lang))
         })),
     };

@@ -21,7 +21,7 @@ const REQUEST_CPU_MAX: Duration = Duration::from_secs(1);
 
 /// Returns an error about an option, whose name `message` is given in each language.
 fn error(option: Texts, message: &dyn Fn(&str) -> Message) -> Error {
-    Error(in_each(|lang| say(lang, message(option[lang]))))
+    Error::from(in_each(|lang| say(lang, message(option[lang]))))
 }
 
 /// Checks options without an input.
@@ -49,7 +49,7 @@ pub fn check(options: &Options) -> Result<(), Error> {
         (texts::REQUEST_CPU, cpu, REQUEST_CPU_MAX),
     ] {
         if range.max > max {
-            return Err(Error(in_each(|lang| {
+            return Err(Error::from(in_each(|lang| {
                 let max = texts::duration(lang, max);
                 say(lang, texts::out_of_range(name[lang], "0", &max))
             })));

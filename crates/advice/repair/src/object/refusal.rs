@@ -173,7 +173,11 @@ impl Refusal<'_> {
         let name = name_of(path);
         let value = object.at(path);
         let written = shown(value);
-        let message = self.cause.message.as_str();
+        // The server quotes the value before its explanation, and the value may have any words.
+        let quoted = orrery_api::quote(value.text());
+        let whole = self.cause.message.as_str();
+        let message = whole.split_once(&quoted).map_or(whole, |(_, rest)| rest);
+        let message = if value.text().is_empty() { whole } else { message };
         let says = |words: &str| message.contains(words);
         let allowed =
             message.split_once("supported values: ").or(message.split_once("valid values: "));

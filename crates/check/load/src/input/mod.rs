@@ -406,7 +406,10 @@ fn parse(source: &Source) -> Result<Vec<Document>, Error> {
 /// Returns what copying has done to a file, in the editor's words.
 pub fn paste_error(source: &Source) -> Option<Error> {
     let finding = orrery_repair::paste_error(&source.text)?;
-    Some(Error(finding.sentence()).at(&format!("{}:{}", source.name, finding.at.span.from.line)))
+    Some(
+        Error::from(finding.sentence())
+            .at(&format!("{}:{}", source.name, finding.at.span.from.line)),
+    )
 }
 
 /// Returns whether an object, as it is written, comes from a real cluster.

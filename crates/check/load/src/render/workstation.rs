@@ -8,6 +8,7 @@ use crate::words::Error;
 use orrery_cluster::{Command, Config};
 use orrery_diagnosis::shell::word;
 use orrery_report::Recipe;
+use orrery_terminal::Text;
 
 /// The terminal's working directory, which stands for the root of the user's files.
 const ROOT: &str = "/home/user";
@@ -54,14 +55,17 @@ impl<'a> Workstation<'a> {
         let directory = self.path(&self.recipe.directory);
         let words: Vec<_> = [&directory].into_iter().chain(flags).map(|it| word(it)).collect();
         let line = format!("{command} {} > {OUTPUT}", words.join(" "));
-        self.driver.run(line).map_err(|output| self.error(&output))?;
+        if self.driver.run(line).is_err() {
+            let errors = self.driver.lines().filter(|it| !it.is_notice()).map(Text::as_str);
+            return Err(self.error(&Vec::from_iter(errors).join("\n")));
+        }
         Ok(self.driver.cluster.terminal().file(OUTPUT).map(ToString::to_string).unwrap_or_default())
     }
 
     /// Returns the warnings of the last command.
     pub(super) fn warnings(&self) -> Vec<String> {
-        let output = self.driver.output();
-        let warnings = output.lines().filter_map(|it| it.strip_prefix("Warning: "));
+        let notices = self.driver.lines().filter(|it| it.is_notice()).map(Text::as_str);
+        let warnings = notices.filter_map(|it| it.strip_prefix("Warning: "));
         warnings.map(|it| redact(it, self.recipe)).collect()
     }
 
@@ -92,9 +96,8 @@ impl<'a> Workstation<'a> {
 
     /// Returns a tool's message with the user's paths, and without advice for the page's terminal.
     fn error(&self, output: &str) -> Error {
-        const ASIDES: [&str; 5] = ["hint:", "# Warning:", "Warning:", "level=", "Use --debug"];
-        let lines = output.lines().filter(|line| !ASIDES.iter().any(|it| line.starts_with(it)));
-        let mut message = redact(&lines.collect::<Vec<_>>().join("\n"), self.recipe)
+        let mut message = redact(output, self.recipe)
+            .replace("\nUse --debug flag to render out invalid YAML", "")
             .replace("; paste the files into the editor and list them by name", "")
             .replace(&format!("{}/", self.path("")), "")
             .replace(&format!("{ROOT}/"), "/");

@@ -25,6 +25,8 @@ pub(crate) struct Evidence {
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub(crate) struct About {
     pub topic: Topic,
+    /// The objects, keys, images and programs that its diagnosis names.
+    pub names: Vec<String>,
     /// The kind and the name of each object that the server has refused, and its first bad field.
     pub refused: Vec<[String; 3]>,
 }

@@ -199,7 +199,7 @@ fn finding(test: &StressTest, workload: usize, cause: Cause, lang: Lang) -> Opti
         .copied())?;
     let (disruption, seed) = shown.map_or((first, 1), |it| (it.0, it.1));
     let worst = RunId::new(test.workload_of(workload), disruption, seed);
-    let place = place::build(test, table, cause, (&evidence[Lang::En], &about), lang)?;
+    let place = place::build(test, table, cause, &about, lang)?;
     let lag = texts::duration(lang, table.tested.longest_times().lag);
     let times = table.tested.times(seed);
     let delay = times.lag.saturating_sub(crate::assumptions::SYNC_PERIOD);

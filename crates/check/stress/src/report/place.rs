@@ -21,13 +21,13 @@ pub(super) fn build(
     test: &StressTest,
     table: &RunTable,
     cause: Cause,
-    evidence: (&str, &crate::observer::About),
+    about: &crate::observer::About,
     lang: Lang,
 ) -> Option<Place> {
     let mut changes = test.tables.iter().filter_map(|it| it.change.as_ref());
     let own = table.change.as_ref();
     let change = own.or_else(|| changes.find(|it| it.pair.new == Some(table.tested.index)));
-    let blame = change.and_then(|it| it.blame(cause, evidence));
+    let blame = change.and_then(|it| it.blame(cause, about));
     let Line { file, number: line, is_rendered } = match &blame {
         Some(blame) => blame.line.clone(),
         None => table.line_of(cause)?,

@@ -12,7 +12,7 @@ use super::observer::{Evidence, Observer, Outcome};
 use super::release::{self, Version};
 use super::tested::{Start, TestedWorkload, last_words};
 use orrery_api::types::Pod;
-use orrery_api::{Object, Resource, Timestamp};
+use orrery_api::{Key, Object, Resource, Timestamp};
 use orrery_app::Breakage;
 use orrery_cluster::{Command, Time};
 use orrery_diagnosis::shell::word;
@@ -337,7 +337,7 @@ impl Run<'_> {
                     Some(_) if self.is_refused => Cause::DrainStuck,
                     Some(_) => Cause::BudgetBlocks,
                 };
-                Some((cause, drain_error(&self.driver.output(), own.map_or("", |it| it.name()))))
+                Some((cause, drain_error(&self.driver, own)))
             }
             _ => None,
         }
@@ -352,7 +352,9 @@ impl Run<'_> {
 }
 
 /// Chooses the line of a drain to show: its last error about this pod, or about any.
-fn drain_error(output: &str, pod: &str) -> Evidence {
-    let line = output.lines().rfind(|line| line.starts_with("error") && line.contains(pod));
-    last_words(line.unwrap_or(output))
+fn drain_error(driver: &Driver, pod: Option<&Key>) -> Evidence {
+    let is_about = |key: Key| pod.is_none_or(|it| *it == key);
+    let lines = driver.lines().filter(|it| it.links().iter().any(|to| is_about(it.linked(to))));
+    let line = lines.last();
+    last_words(&line.map_or_else(|| driver.output(), |it| it.as_str().to_owned()))
 }

@@ -240,11 +240,10 @@ impl Suite {
                     .extend(is_whole.then(|| both(texts::without_workload(&unit.name, ""))));
                 return None;
             }
-            let message = error.to_string();
             let count = unit.sources.len();
             unit.refused.extend(unit.sources.extract_if(.., |it| is_refused(it, &error)));
             is_whole = unit.sources.len() == count;
-            let is_placed = !is_whole || unit.name == "." || message.starts_with(&unit.name);
+            let is_placed = !is_whole || unit.name == "." || error.is_in(&unit.name);
             let error = if is_placed { error } else { error.at(&unit.name) };
             push_new(&mut self.not_tested, error.0);
             if is_whole {
@@ -277,9 +276,7 @@ impl Suite {
 /// Returns whether an error is in a plain file that its unit can do without.
 fn is_refused(file: &Source, error: &Error) -> bool {
     // Without an image profile, the other files would get wrong results.
-    !file.is_rendered
-        && !file.text.contains("ImageProfile")
-        && error.to_string().starts_with(&format!("{}:", file.name))
+    !file.is_rendered && !file.text.contains("ImageProfile") && error.is_in(&file.name)
 }
 
 /// Creates the test of those workloads of a unit that need none of its refused files.

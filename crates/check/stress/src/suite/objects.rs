@@ -70,8 +70,8 @@ fn unidentified(source: &Source, options: &Options) -> Vec<Refusal> {
         } else {
             format!("{}:{number}", source.name)
         };
-        let error =
-            orrery_load::input::paste_error(source).unwrap_or(Error(output.clone()).at(&place));
+        let error = orrery_load::input::paste_error(source)
+            .unwrap_or(Error::from(output.clone()).at(&place));
         let line = Line { is_rendered: source.is_rendered, ..Line::written(&source.name, number) };
         // A template's variable such as `{{ name }}` is a map in YAML.
         let is_template = object.at("metadata").at("name").as_map().is_some();

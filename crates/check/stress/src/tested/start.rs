@@ -208,13 +208,13 @@ impl TestedWorkload {
             let is_down = !self.census_of(driver, self.workload()).is_complete();
             warnings.last().filter(|_| is_down).map(|it| it.message.to_string()).unwrap_or_default()
         };
-        let topic = faults[0].as_ref().map(|it| it.topic).unwrap_or_default();
+        let Diagnosis { topic, names, .. } = faults[0].clone().unwrap_or_default();
         let words = faults.map(|found| match found {
             Some(it) if it.evidence.is_empty() => it.cause,
             Some(it) => format!("{}: {}", it.cause, it.evidence),
             None => warning(),
         });
-        Evidence { words, about: About { topic, ..About::default() } }
+        Evidence { words, about: About { topic, names, refused: Vec::new() } }
     }
 
     /// Returns whether the workload's fault, or the evidence for it, is a limit of the simulation.
@@ -245,5 +245,5 @@ pub(crate) fn last_words(output: &str) -> Evidence {
 }
 
 pub(crate) fn last_line(output: &str) -> String {
-    output.lines().rfind(|line| !line.starts_with("hint:")).unwrap_or_default().to_owned()
+    output.lines().next_back().unwrap_or_default().to_owned()
 }

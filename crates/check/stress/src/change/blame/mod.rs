@@ -29,17 +29,12 @@ pub(crate) struct Blame {
 
 impl Change {
     /// Returns the difference that fits a finding of the workload best; `None` if none fits.
-    pub(crate) fn blame(
-        &self,
-        cause: Cause,
-        (evidence, about): (&str, &crate::observer::About),
-    ) -> Option<Blame> {
+    pub(crate) fn blame(&self, cause: Cause, about: &crate::observer::About) -> Option<Blame> {
         let clues = Clues {
             cause,
             tested: &self.old,
             successor: self.last().workload(),
             members: self.revisions.iter().flat_map(|it| &it.objects).collect(),
-            evidence,
             about,
         };
         find(&self.versions.old, &self.versions.new, &clues)

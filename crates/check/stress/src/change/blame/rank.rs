@@ -22,8 +22,6 @@ pub(super) struct Clues<'a> {
     pub successor: Option<&'a Item>,
     /// The objects that run with it, in either version.
     pub members: Vec<&'a Item>,
-    /// What the cluster reported.
-    pub evidence: &'a str,
     pub about: &'a About,
 }
 
@@ -70,10 +68,8 @@ impl Clues<'_> {
         ranked.max_by(|a, b| a.0.cmp(&b.0)).map(|it| it.1)
     }
 
-    /// Returns whether the evidence has an object's kind and name.
     fn names(&self, object: &Value) -> bool {
-        let [_, kind, _, name] = id(object);
-        self.mentions(name) && self.evidence.to_lowercase().contains(&kind.to_lowercase())
+        self.mentions(id(object)[3])
     }
 
     fn concerns(&self, object: &ObjectDiff<'_>) -> bool {
@@ -92,10 +88,9 @@ impl Clues<'_> {
         })
     }
 
-    fn mentions(&self, word: &str) -> bool {
-        let mut words =
-            self.evidence.split(|it: char| it.is_whitespace() || "\"'`,;()".contains(it));
-        !word.is_empty() && words.any(|it| it.trim_end_matches(['.', ':']) == word)
+    /// Returns whether the diagnosis is about something other than the workload by this name.
+    fn mentions(&self, name: &str) -> bool {
+        name != self.tested.workload().name() && self.about.names.iter().any(|it| it == name)
     }
 
     fn fit(&self, (object, field): Difference<'_, '_>, new: &Input) -> Option<Fit> {
@@ -133,7 +128,7 @@ impl Clues<'_> {
         (pattern > 0 && (fit.is_own || is_named) || is_refused_object).then_some(fit)
     }
 
-    /// Returns whether the cluster's report on a pod quotes a field's value, or is about its topic.
+    /// Returns whether the cluster's report on a pod names a field's value, or is about its topic.
     fn is_in_evidence(&self, field: &FieldDiff<'_>, changed: &ChangedField<'_>) -> bool {
         let pattern = match self.about.topic {
             Topic::Room => Some("resources"),
@@ -143,15 +138,12 @@ impl Clues<'_> {
             Topic::Security => Some("securityContext"),
             Topic::AttachedElsewhere | Topic::Retry | Topic::Other => None,
         };
-        let is_quoted = |it: &str| {
-            it != self.tested.workload().name() && self.evidence.contains(&format!("\"{it}\""))
-        };
         let is_missing_key =
             field.new.is_null() && changed.entry().is_some_and(|key| self.mentions(key));
         self.cause.definition().changed_fields == POD_FAULTS
             && (is_missing_key
-                || has_text(field.new, &is_quoted)
-                || has_field(field.new, &|key, _| is_quoted(key))
+                || has_text(field.new, &|text| self.mentions(text))
+                || has_field(field.new, &|key, _| self.mentions(key))
                 || pattern.is_some_and(|it| changed.matches(it)))
     }
 }
