@@ -4,6 +4,9 @@ crate::texts! {
     INVITATION = "`A whole Kubernetes cluster, simulated in this page:` press Apply to watch it work.",
         "`쿠버네티스 클러스터 전체를 이 페이지에서 시뮬레이션합니다.` 적용을 눌러 보세요.";
     NO_PODS = "The cluster has no pods of yours.", "클러스터에 직접 만든 파드가 없습니다.";
+    job_expired(job: &str, seconds: i64) =
+        "Job `{job}` was deleted {seconds} s after it finished, as `ttlSecondsAfterFinished` says.",
+        "`ttlSecondsAfterFinished`에 따라 잡 `{job}` 완료 {seconds}초 뒤에 삭제되었습니다.";
     step_of(number: usize, total: usize) = "{number} of {total}", "{number} / {total}";
     SKIP = "Skip", "건너뛰기";
     WHY = "Why", "원인 보기";

@@ -8,6 +8,7 @@
 mod faults;
 mod step;
 
+use orrery_api::Resource;
 use orrery_api::types::Pod;
 use orrery_diagnosis::outlook::{Shortcut, outlook};
 use orrery_i18n::{Bilingual, Lang, Message, app, caption as texts, in_each, story, timebar};
@@ -26,7 +27,7 @@ use orrery_view::timebar::{Marker, MarkerKind};
 use orrery_view::walkthrough::StepContent;
 
 use crate::context::Context;
-use crate::names::instant;
+use crate::names::{id_of, instant};
 use crate::narrator::{ended, joined};
 use crate::panel::WorstProblem;
 use crate::story::live::Latest;
@@ -288,7 +289,19 @@ impl Situation<'_> {
         // A reader takes longer than a few seconds.
         let command = self.command.filter(|_| !self.has_lesson && pods.is_none());
         let of_command = || command.filter(|it| !self.is_outdated(it)).map(of_command);
-        self.of_view().or_else(of_pods).or_else(of_command)
+        self.of_view().or_else(of_pods).or_else(of_command).or_else(|| self.expired_job())
+    }
+
+    /// Says why the Job of the last command is gone.
+    fn expired_job(self) -> Option<Text> {
+        let run = self.cx.session.cluster().terminal().runs().newest_first().next()?;
+        let mut written = run.results.writes().iter().filter(|it| it.command != "delete");
+        written.find_map(|write| {
+            let job = write.object.as_ref().filter(|it| it.resource() == Resource::JOBS)?;
+            let seconds = job.part("spec").at("ttlSecondsAfterFinished").as_int()?;
+            let is_gone = self.cx.pictures.stored(&id_of(job)).is_none();
+            is_gone.then(|| worded(&texts::job_expired(job.name(), seconds)))
+        })
     }
 
     /// Returns whether all that a command has created is gone, as a Job is after its time to live.

@@ -152,7 +152,8 @@ fn a_job_that_has_outlived_its_ttl_is_said_to_be_deleted_and_not_stored() {
     let live = &mut page.host.derived.live;
     live.played = live.latest().map(|it| it.narration.subject.clone());
     page.play(40);
-    assert_eq!(page.sentence(), "The cluster has no pods of yours.");
+    let sentence = "Job once was deleted 15 s after it finished, as ttlSecondsAfterFinished says.";
+    assert_eq!(page.sentence(), sentence);
 
     page.perform(Intent::Select(Some(Subject::Object(pod))));
     let chain = page.causes();
