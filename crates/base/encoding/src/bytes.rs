@@ -19,6 +19,11 @@ pub fn escaped_byte(c: char) -> Option<u8> {
 
 /// Stores bytes in a string. UTF-8 text stays as it is.
 pub fn to_text(bytes: &[u8]) -> String {
+    if let Ok(text) = str::from_utf8(bytes)
+        && is_plain(text)
+    {
+        return text.to_owned();
+    }
     let escape = |byte: &u8| char::from_u32(ESCAPE + u32::from(*byte));
     let mut text = String::with_capacity(bytes.len());
     for chunk in bytes.utf8_chunks() {

@@ -37,7 +37,7 @@ pub use self::machine::{Attachment, ExitStatus, Input, Machine, ProcessEntry, sp
 use self::shell::Shell;
 pub use self::tools::envsubst::variable_reference;
 pub use self::tools::file::parse_size;
-pub use self::tools::tar::members as tar_members;
+pub use self::tools::tar::{members as tar_members, of_programs as tar_of_programs};
 pub use self::tools::{names, split_args};
 use orrery_api::Str;
 pub use orrery_sim::budget::BYTES_MAX;

@@ -171,6 +171,11 @@ impl Pipes {
         self.all.get(&id).is_none_or(|pipe| pipe.writers.is_empty() && pipe.device.is_none())
     }
 
+    /// Returns whether the pipe is closed, and all of it has been read.
+    pub(crate) fn is_drained(&self, id: u32) -> bool {
+        self.is_closed(id) && self.all.get(&id).is_none_or(|pipe| pipe.at >= pipe.text.len())
+    }
+
     /// Returns whether the pipe has unread data or is closed.
     pub(crate) fn is_ready(&self, id: u32) -> bool {
         self.is_closed(id) || self.all.get(&id).is_some_and(|pipe| pipe.at < pipe.text.len())

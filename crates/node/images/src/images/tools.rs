@@ -4,13 +4,14 @@ use super::{Image, ImageBase};
 use orrery_userland as userland;
 
 /// BusyBox programs in addition to the common ones.
-const BUSYBOX: [&str; 30] = [
+const BUSYBOX: [&str; 31] = [
     "ash",
     "busybox",
     "chroot",
     "httpd",
     "ifconfig",
     "ip",
+    "kill",
     "killall",
     "mount",
     "nc",

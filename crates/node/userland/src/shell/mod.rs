@@ -16,6 +16,7 @@ mod jobs;
 pub mod lex;
 mod limits;
 mod parse;
+mod path_search;
 mod pathname;
 mod port_check;
 mod redirect;

@@ -12,7 +12,7 @@ use super::limits::Limits;
 use crate::{BYTES_MAX, list_size};
 use orrery_api::Str;
 use orrery_sim::budget::Exceeded;
-use orrery_sim::{Fingerprint, Map, Printout, declined};
+use orrery_sim::{Fingerprint, Map, Printout, Time, declined};
 
 /// Maximum number of variables.
 const VARIABLES_MAX: usize = 10_000;
@@ -90,6 +90,10 @@ pub struct Shell {
     pub pid_offset: i64,
     /// The number of times `$RANDOM` has been expanded.
     pub random_count: u32,
+    /// When `SECONDS` began to count, and from which value.
+    pub clock_start: Option<(Time, i64)>,
+    /// The number of times that the clock has been read.
+    pub clock_reads: u32,
     /// The output of each process substitution.
     pub fd_files: Vec<Str>,
     /// The message of a limit that the state has exceeded, until the shell aborts with it.
@@ -140,6 +144,7 @@ impl Shell {
     pub fn is_set(&self, name: &str) -> bool {
         match name.parse::<usize>() {
             Ok(at) => at <= self.args.len(),
+            Err(_) if matches!(name, "LINENO" | "RANDOM") && self.dialect != Dialect::Dash => true,
             Err(_) => !is_name(name) || self.vars.contains_key(name),
         }
     }
@@ -185,6 +190,8 @@ impl Shell {
         }
         if name == "RANDOM" {
             self.random_count = 0;
+        } else if name == "SECONDS" {
+            self.clock_start = None;
         }
         self.vars.insert(name, Var { is_exported, ..var });
     }

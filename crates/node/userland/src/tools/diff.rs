@@ -5,8 +5,12 @@
 
 use super::time::long_time;
 use super::{Call, ToolResult, lines};
+use crate::getopt::Args;
 use orrery_diff::{Block, blocks, unified_with_context};
+use orrery_sim::declined;
 
+/// The flags that ignore differences. They decide whether files differ, but not which lines do.
+const IGNORING: [char; 5] = ['b', 'B', 'i', 'w', 'Z'];
 /// Marks a last line without a newline, so that it differs from one that has it.
 const UNTERMINATED: char = '\u{ffff}';
 
@@ -18,11 +22,14 @@ pub(super) fn diff(call: &mut Call<'_>) -> ToolResult {
     };
     let (files, _) = call.file_contents(&args.operands, false)?;
     let [(_, old), (_, new)] = &files[..] else { return Ok(2) };
-    if old == new {
+    if old == new || significant(old, args) == significant(new, args) {
         if args.has('s') {
             call.print(format!("Files {first} and {second} are identical\n"));
         }
         return Ok(0);
+    }
+    if IGNORING.iter().any(|it| args.has(*it)) && !args.has('q') {
+        call.print_error(declined!("the differences are shown as without -b, -B, -i, -w and -Z"));
     }
     let marked = |text: &str| match text.strip_suffix('\n') {
         None if !text.is_empty() => format!("{text}{UNTERMINATED}"),
@@ -51,6 +58,29 @@ pub(super) fn diff(call: &mut Call<'_>) -> ToolResult {
     };
     call.print(text.replace(UNTERMINATED, "\n\\ No newline at end of file"));
     Ok(1)
+}
+
+/// Returns a text without the differences that the flags ignore.
+fn significant(text: &str, args: &Args<'_>) -> String {
+    if !IGNORING.iter().any(|it| args.has(*it)) {
+        return text.to_owned();
+    }
+    let reduce = |line: &str| {
+        let words: Vec<&str> = line.split_whitespace().collect();
+        let indent = if line.starts_with(char::is_whitespace) { " " } else { "" };
+        if args.has('w') {
+            words.concat()
+        } else if args.has('b') && !words.is_empty() {
+            indent.to_owned() + &words.join(" ")
+        } else if args.has('b') || args.has('Z') {
+            line.trim_end().to_owned()
+        } else {
+            line.to_owned()
+        }
+    };
+    let kept = lines(text).map(reduce).filter(|it| !it.is_empty() || !args.has('B'));
+    let all = Vec::from_iter(kept).join("\n");
+    if args.has('i') { all.to_lowercase() } else { all }
 }
 
 /// Formats the unified hunk that adds or removes all lines of a file.

@@ -193,9 +193,9 @@ pub(super) fn uname(call: &mut Call<'_>) -> ToolResult {
 pub(super) fn which(call: &mut Call<'_>) -> ToolResult {
     let mut code = 0;
     for name in &call.options.operands {
-        match call.world.has_program(name) {
-            true => call.print(format!("/usr/bin/{name}\n")),
-            false => code = 1,
+        match call.shell.which(name, call.world) {
+            Some(path) => call.print(path + "\n"),
+            None => code = 1,
         }
     }
     Ok(code)

@@ -117,6 +117,15 @@ fn is_excluded(args: &Args<'_>, name: &str) -> bool {
     args.values("exclude").iter().any(matches)
 }
 
+/// Returns an archive of executable scripts, each given by its path and its text.
+pub fn of_programs(scripts: impl Iterator<Item = (String, String)>) -> String {
+    let mut archive = String::new();
+    for (path, text) in scripts {
+        _ = append_member(&mut archive, &path, &Entry::text(text).with_mode(0o755));
+    }
+    archive + &"\0".repeat(2 * BLOCK)
+}
+
 /// Appends a file or directory to an archive.
 fn append_member(text: &mut String, name: &str, entry: &Entry) -> Result<(), Printout> {
     let body = match &entry.kind {

@@ -258,8 +258,8 @@ impl Process {
                 None if BUILTINS.contains(&name.as_str()) => {
                     (name.to_string(), "is a shell builtin".to_owned())
                 }
-                None if kernel.world.has_program(name) => {
-                    (format!("/usr/bin/{name}"), format!("is /usr/bin/{name}"))
+                None if let Some(path) = self.shell.which(name, kernel.world) => {
+                    (path.clone(), format!("is {path}"))
                 }
                 None => {
                     self.shell.code = if self.shell.dialect.is_bash() { 1 } else { 127 };

@@ -9,6 +9,7 @@ use std::sync::Arc;
 use super::ast::{Dialect, Node, Script};
 use super::expand::{ExpandError, ExpandedCommand, Expander, RedirectTarget};
 use super::lex::is_name;
+use super::path_search::BIN_DIRS;
 use super::state::{Shell, Var};
 use super::work::Work;
 use crate::files::{FileKind, absolute_path};
@@ -22,10 +23,6 @@ use orrery_sim::{Duration, wrap};
 
 /// Utilities that are built into the shell, so they work even when not installed.
 const BUILTIN_TOOLS: [&str; 8] = ["[", "[[", "echo", "false", "printf", "pwd", "test", "true"];
-/// Directories that contain the installed programs.
-const BIN_DIRS: [&str; 6] =
-    ["/bin", "/sbin", "/usr/bin", "/usr/local/bin", "/usr/local/sbin", "/usr/sbin"];
-
 /// The characters that a word must quote.
 const SPECIAL: &str = " \t\n!\"#$&'()*,;<>?[\\]^`{|}~";
 
@@ -50,11 +47,14 @@ impl Process {
     ) -> Result<Expansion, ExpandError> {
         let shell = &mut self.shell;
         let files = &*kernel.world;
+        let now = files.now();
+        let env = files.process_env();
         let mut expander =
-            Expander { shell, files, results, used: 0, bytes: 0, has_read_unset: false };
+            Expander { shell, files, now, env, results, used: 0, bytes: 0, has_read_unset: false };
         let expansion = Self::expand_with(&mut expander, script);
-        let bytes = expander.bytes;
-        if expander.has_read_unset {
+        let Expander { bytes, has_read_unset, .. } = expander;
+        self.shell.start_clock(now);
+        if has_read_unset {
             kernel.world.on_unset_variable();
         }
         kernel.bytes = kernel.bytes.saturating_add(bytes);
@@ -217,6 +217,12 @@ impl Process {
 
     fn search_and_run(&mut self, argv: &[Str], kernel: &mut Kernel<'_>) {
         let name = &argv[0];
+        if !BUILTIN_TOOLS.contains(&name.as_str())
+            && let Some(path) = self.shell.find_script(name, kernel.world)
+        {
+            self.run_file(&[&[path.into()], &argv[1..]].concat(), kernel);
+            return;
+        }
         let basename = name.rsplit('/').next().unwrap_or_default().to_owned();
         let is_path = name.contains('/');
         let path = if is_path { absolute_path(&self.shell.cwd, name) } else { String::new() };
@@ -390,8 +396,11 @@ impl Process {
             }
             Some((name, more)) if !given.contains('s') => {
                 let path = absolute_path(&shell.cwd, name);
-                let Ok(FileKind::Text(text)) = kernel.world.entry(&path).map(|entry| entry.kind)
-                else {
+                let kind = match self.shell.read_fd_file(name) {
+                    Some(text) => Ok(FileKind::Text(text.clone())),
+                    None => kernel.world.entry(&path).map(|entry| entry.kind),
+                };
+                let Ok(FileKind::Text(text)) = kind else {
                     let text = match dialect {
                         Dialect::Ash => format!("can't open '{name}': No such file or directory"),
                         Dialect::Dash => format!("0: cannot open {name}: No such file"),
@@ -403,6 +412,9 @@ impl Process {
                     return;
                 };
                 (shell.name, shell.args) = (name.clone(), more.into());
+                if dialect.is_bash() {
+                    shell.set("BASH_SOURCE", name);
+                }
                 Work::source(text)
             }
             None if has_c_flag => {

@@ -7,6 +7,7 @@
 //! Invariant: the total size of the expanded words is bounded by the shared budget.
 
 mod array;
+mod maintained;
 mod parameter;
 
 use self::array::ElementAssignment;
@@ -76,6 +77,8 @@ pub(super) struct Expander<'a> {
     pub bytes: usize,
     /// Whether a variable was not set.
     pub has_read_unset: bool,
+    pub now: orrery_sim::Time,
+    pub env: &'a crate::ProcessEnv,
 }
 
 /// A field under construction, as text and as a glob pattern.
@@ -358,17 +361,9 @@ impl Expander<'_> {
     pub(super) fn arithmetic(&mut self, word: &Word) -> Result<i64> {
         let text = self.expand_single(word)?;
         let mut names = text.split(|c: char| !c.is_alphanumeric() && c != '_');
-        names.try_for_each(|name| self.check_variable(name))?;
+        names.try_for_each(|name| self.maintain(name))?;
         arithmetic::evaluate(&text, self.shell)
             .map_err(|reason| ExpandError::Fail(wrap!(reason, "{}: {reason}", text.trim())))
-    }
-
-    /// Fails for the variables that bash maintains and this shell does not.
-    fn check_variable(&self, name: &str) -> Result<()> {
-        match matches!(name, "SECONDS" | "PIPESTATUS") && self.shell.dialect.is_bash() {
-            true => Err(ExpandError::Fail(declined!("{name} is not simulated"))),
-            false => Ok(()),
-        }
     }
 
     /// Expands a parameter or substitution, and charges its size.

@@ -17,7 +17,7 @@ const PATTERN_BYTES: usize = 4096;
 impl Expander<'_> {
     /// Expands a variable or special parameter.
     pub(super) fn parameter(&mut self, name: &str, op: &ParamOp) -> Result<Content> {
-        self.check_variable(name)?;
+        self.maintain(name)?;
         let mut args = Vec::new();
         match (name, op) {
             ("@", ParamOp::Substring(..)) => args.push(self.shell.name.clone()),
@@ -36,7 +36,7 @@ impl Expander<'_> {
 
     /// Expands `${NAME[INDEX]}`.
     pub(super) fn element(&mut self, name: &str, index: &Word, op: &ParamOp) -> Result<Content> {
-        self.check_variable(name)?;
+        self.maintain(name)?;
         let array = self.array(name);
         if !matches!(literal(index), "@" | "*") {
             let value = array.element(&self.key(&array, index)?);

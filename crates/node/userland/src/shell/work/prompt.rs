@@ -35,7 +35,8 @@ impl Process {
             self.print(kernel, Stream::Out, &format!("{}\n", line.trim_end_matches(['\n', '\r'])));
         }
         text.push_str(&line.replace('\r', "\n"));
-        let is_closed = kernel.pipes.is_closed(id);
+        // A closed pipe may still hold the rest of the command.
+        let is_closed = kernel.pipes.is_drained(id);
         let parser = if is_closed { parse } else { parse_interactive };
         let may_continue = !is_closed && text.len() < BYTES_MAX;
         match parser(&text, self.shell.dialect) {
