@@ -23,6 +23,7 @@ pub struct Results {
     declined: Vec<Str>,
     missing_programs: Vec<MissingProgram>,
     unknown_machines: Vec<Str>,
+    failed_downloads: Vec<Str>,
 }
 
 /// The last attempt to write an object. A dry run is none.
@@ -155,6 +156,11 @@ impl Results {
         &self.unknown_machines
     }
 
+    /// Returns the addresses on the internet from which no answer came.
+    pub fn failed_downloads(&self) -> &[Str] {
+        &self.failed_downloads
+    }
+
     /// Returns the number of objects that `kubectl apply` created or changed.
     pub fn changed(&self) -> usize {
         self.applied().filter(|it| matches!(it, Effect::Created | Effect::Changed)).count()
@@ -192,6 +198,7 @@ impl Results {
             && self.declined.is_empty()
             && self.missing_programs.is_empty()
             && self.unknown_machines.is_empty()
+            && self.failed_downloads.is_empty()
     }
 
     /// Adds a write. It replaces a refused attempt of the same command at the same object.
@@ -239,6 +246,10 @@ impl Results {
         add_new(&mut self.unknown_machines, name, MESSAGES_MAX);
     }
 
+    pub fn add_failed_download(&mut self, url: Str) {
+        add_new(&mut self.failed_downloads, url, MESSAGES_MAX);
+    }
+
     /// Adds the results of a later program.
     pub fn merge(&mut self, later: Self) {
         later.writes.into_iter().for_each(|it| self.add_write(it));
@@ -248,6 +259,7 @@ impl Results {
         later.declined.iter().for_each(|it| self.add_declined(it));
         later.missing_programs.into_iter().for_each(|it| self.add_missing_program(it));
         later.unknown_machines.into_iter().for_each(|it| self.add_unknown_machine(it));
+        later.failed_downloads.into_iter().for_each(|it| self.add_failed_download(it));
     }
 
     /// Drops the objects, so that an old command keeps no old versions alive.

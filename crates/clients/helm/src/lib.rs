@@ -6,6 +6,7 @@
 //!
 //! Invariant: Helm learns about the cluster, and changes it, only through the API server.
 
+mod addons;
 mod chart;
 mod chart_files;
 mod command;

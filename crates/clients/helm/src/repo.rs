@@ -1,8 +1,9 @@
-//! The built-in chart repository, and `helm repo`, `helm search repo` and `helm pull`.
+//! The built-in chart repositories, and `helm repo`, `helm search repo` and `helm pull`.
 //!
 //! Models helm/pkg/repo. The added names are in `repositories.yaml`, as in Helm. Invariant: no
 //! other address is ever contacted.
 
+use crate::addons::Addon;
 use crate::chart::ChartFiles;
 use crate::command::Invocation;
 use crate::plan::Plan;
@@ -47,14 +48,24 @@ fn added(invocation: &Invocation, files: &Files) -> Result<Vec<Value>, Printout>
     Ok(values::parse_yaml(text)?.at("repositories").items().to_vec())
 }
 
-fn check_url(url: &str) -> Result<(), Printout> {
-    match url.trim_end_matches('/') {
-        URL => Ok(()),
-        _ => Err(declined!(
-            "{url} is not simulated. The only chart repository is {URL}; to use another chart, \
-             drop its folder on the page"
+/// Returns the add-on of a repository; `None` for Orrery's own repository.
+fn check_url(url: &str) -> Result<Option<&'static Addon>, Printout> {
+    match Addon::at(url) {
+        None if url.trim_end_matches('/') != URL => Err(declined!(
+            "{url} is not simulated. The only chart repositories are {URL} and those of \
+             ingress-nginx, MetalLB and metrics-server; to use another chart, drop its folder on \
+             the page"
         )),
+        addon => Ok(addon),
     }
+}
+
+/// Returns the name, the version, the app version and the files of each chart of a repository.
+fn charts_at(url: &str) -> Result<Vec<([&'static str; 3], ChartFiles)>, Printout> {
+    Ok(match check_url(url)? {
+        Some(it) => vec![([it.name, it.version, it.app_version], it.files())],
+        None => INDEX.map(|it| ([it[0], it[1], it[2]], files_of(it))).into(),
+    })
 }
 
 /// Returns the files of the chart `REPO/NAME`, or of `NAME` in the repository of `--repo`.
@@ -63,7 +74,7 @@ pub(crate) fn fetch(
     invocation: &Invocation,
     files: &Files,
 ) -> Result<ChartFiles, Printout> {
-    let (repo, name) = match (invocation.text("repo"), reference.split_once('/')) {
+    let (repo, url, name) = match (invocation.text("repo"), reference.split_once('/')) {
         _ if reference.contains("://") => check_url(reference).and(Err("name a chart".into()))?,
         ("", None) => {
             return Err(format!(
@@ -74,17 +85,20 @@ pub(crate) fn fetch(
         ("", Some((repo, name))) => {
             let entry =
                 added(invocation, files)?.into_iter().find(|it| it.at("name").text() == repo);
-            check_url(entry.ok_or(format!("repo {repo} not found"))?.at("url").text())?;
-            (repo, name)
+            let entry = entry.ok_or(format!("repo {repo} not found"))?;
+            (repo, entry.at("url").text().to_owned(), name)
         }
-        (url, _) => check_url(url).map(|()| (url, reference))?,
+        (url, _) => (url, url.to_owned(), reference),
     };
     let wanted = invocation.text("version");
-    let found = INDEX
-        .into_iter()
-        .find(|it| it[0] == name && (wanted.is_empty() || semver::is_compatible(it[1], wanted)));
-    found.map(files_of).ok_or_else(|| {
-        let problem = match INDEX.iter().any(|it| it[0] == name) {
+    let mut named = charts_at(&url)?;
+    named.retain(|(it, _)| it[0] == name);
+    let has_name = !named.is_empty();
+    // An add-on's one version stands in for all, as its notes say.
+    let takes_any = wanted.is_empty() || Addon::at(&url).is_some();
+    let found = named.into_iter().find(|(it, _)| takes_any || semver::is_compatible(it[1], wanted));
+    found.map(|(_, files)| files).ok_or_else(|| {
+        let problem = match has_name {
             true => format!("no chart version found for {name}-{wanted}"),
             false => "no chart name found".into(),
         };
@@ -186,10 +200,9 @@ fn search(invocation: &Invocation, repositories: &[Value]) -> Flow<String> {
         .map_err(|error| format!("error parsing regexp: {error}"))?;
     let mut rows: Vec<Vec<Value>> = Vec::new();
     for repository in repositories {
-        check_url(repository.at("url").text())?;
-        for entry @ [name, version, app_version, _] in INDEX {
+        for ([name, version, app_version], files) in charts_at(repository.at("url").text())? {
             let name = format!("{}/{name}", repository.at("name").text());
-            let description = values::parse_yaml(&files_of(entry)[0].1)?.at("description").clone();
+            let description = values::parse_yaml(&files[0].1)?.at("description").clone();
             let is_new =
                 invocation.is_on("versions") || rows.iter().all(|row| row[0].text() != name);
             let is_wanted =

@@ -109,8 +109,14 @@ impl CommandEnv {
             let mut all = self.preferred_resources().chain(self.custom_resources());
             all.find(|served| served.is_called(name))
         };
+        // The beginning of a group's name is enough, as in `deployment.app`.
+        let find_by_prefix = || {
+            let (resource, prefix) = name.split_once('.').filter(|it| !it.1.is_empty())?;
+            Resource::named(resource).filter(|it| it.info().group.starts_with(prefix))
+        };
         built_in
             .or_else(|| find_custom().map(|served| served.resource))
+            .or_else(find_by_prefix)
             .ok_or_else(|| self.needs_discovery(Error::no_resource(name)))
     }
 

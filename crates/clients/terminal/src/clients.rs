@@ -61,6 +61,18 @@ pub(crate) struct Clients {
 }
 
 impl Clients {
+    /// Lets a further URL lead to the workstation's API server.
+    pub(crate) fn add_url(&mut self, url: &Str) {
+        let own = self.servers.iter().find(|(it, _)| it == crate::SERVER).map(|it| it.1);
+        self.servers =
+            self.servers.iter().cloned().chain(own.map(|it| (url.clone(), it))).collect();
+    }
+
+    /// Returns the URL that [`Self::add_url`] has added, or else the usual one.
+    pub(crate) fn other_url(&self) -> Option<&str> {
+        self.servers.last().map(|(url, _)| url.as_str())
+    }
+
     /// Creates an empty set whose clients use this API server and these etcd members.
     pub(crate) fn new((url, server): (&'static str, Address), hosts: Hosts) -> Self {
         // Each master's apiserver can also be called directly.

@@ -50,6 +50,13 @@ impl<'a> ShellView<'a> {
         self.is_busy() || serves || self.awaits_data()
     }
 
+    /// Returns whether anything that it has started still runs, even in the background.
+    pub fn has_programs(self) -> bool {
+        let machine = &self.terminal.machine;
+        let is_own = |pid: u32| pid != self.state().pid && machine.channel(pid) as usize == self.at;
+        machine.process_table().into_iter().any(|it| is_own(it.id))
+    }
+
     /// Returns whether one of its programs serves a port, even in the background.
     pub fn is_serving(self) -> bool {
         self.clients().any(|client| client.program.serving().is_some())

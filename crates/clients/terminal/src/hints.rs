@@ -37,6 +37,8 @@ pub enum Hint {
     Profile(Str),
     /// etcdctl had no certificates, or wrong ones.
     EtcdCertificates,
+    /// The simulated program of this name stood in for a download.
+    SimulatedProgram(&'static str),
     #[doc(hidden)]
     Detour(crate::Detour),
 }
@@ -171,6 +173,11 @@ impl fmt::Display for Hint {
                 Self::ETCD_FLAGS
             ),
             Self::Detour(detour) => detour.fmt(f),
+            Self::SimulatedProgram(name) => write!(
+                f,
+                "Orrery downloaded nothing. It simulates {name}, which is always installed, and has \
+                 one version of it."
+            ),
             Self::SavedCopy => f.write_str(
                 "Orrery used the copy that this session already has. To download the file again, \
                  change the address, such as by adding ?2.",

@@ -17,7 +17,7 @@ use orrery_userland::{ProcessEnv, Stream};
 /// Root's home directory.
 pub const HOME: &str = "/root";
 /// The programs that run as a [`HostRequest`].
-pub const HOST_TOOLS: [&str; 38] = [
+pub const HOST_TOOLS: [&str; 40] = [
     "add-apt-repository",
     "apt",
     "apt-cache",
@@ -54,6 +54,8 @@ pub const HOST_TOOLS: [&str; 38] = [
     "swapon",
     "sysctl",
     "systemctl",
+    "tput",
+    "tree",
     "uptime",
     "useradd",
 ];
@@ -65,6 +67,8 @@ pub struct RemoteMachine {
     /// The hostname, address and user that its processes see.
     pub env: ProcessEnv,
     pub files: Files,
+    /// The clients of container runtimes that it does not have.
+    pub absent_clients: &'static [&'static str],
     /// API server addresses by kubeconfig URL, as resolved from this machine.
     pub servers: Arc<[(Str, Address)]>,
 }

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use orrery_api::base64;
+use orrery_api::{Str, base64};
 use orrery_cli_runtime::files::HOME;
 use orrery_kubectl::config::{DEFAULT_PATH, KubeConfig};
 use orrery_userland::files::Entry;
@@ -32,7 +32,26 @@ impl Terminal {
         let config = self.default_kubeconfig();
         let context = config.context(&config.current_context)?;
         let server = config.cluster(context.text("cluster"))?.text("server");
-        (server == SERVER).then_some(config)
+        (server == SERVER || Some(server) == self.clients.other_url()).then_some(config)
+    }
+
+    /// Makes a copy of a master's kubeconfig the workstation's. Its context, cluster and user all get
+    /// one name, and its server a further URL.
+    pub fn adopt_kubeconfig(&mut self, text: &str, name: &Str, url: &Str) {
+        let Ok(mut config) = KubeConfig::read(text) else { return };
+        for cluster in &mut config.clusters {
+            cluster.fields.insert("server", url.clone().into());
+        }
+        for context in &mut config.contexts {
+            context.fields.insert("cluster", name.clone().into());
+            context.fields.insert("user", name.clone().into());
+        }
+        let entries =
+            config.clusters.iter_mut().chain(&mut config.contexts).chain(&mut config.users);
+        entries.for_each(|entry| entry.name = name.as_str().into());
+        config.current_context = name.as_str().into();
+        self.clients.add_url(url);
+        _ = self.own_files_mut().put(DEFAULT_PATH, config.to_text());
     }
 
     /// Puts the cluster CA's certificate into the workstation's kubeconfig.

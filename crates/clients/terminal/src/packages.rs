@@ -5,7 +5,7 @@ use super::host::RemoteMachine;
 use orrery_api::Str;
 
 /// Programs, and how the dpkg status entries of the packages that contain them begin.
-const PACKAGES: [(&str, &str); 9] = [
+const PACKAGES: [(&str, &str); 10] = [
     ("containerd", "containerd"),
     ("crictl", "cri-tools\n"),
     ("ctr", "containerd"),
@@ -15,11 +15,15 @@ const PACKAGES: [(&str, &str); 9] = [
     ("kubelet", "kubelet\n"),
     ("runc", "containerd"),
     ("showmount", "nfs-common\n"),
+    ("tree", "tree\n"),
 ];
 
 impl RemoteMachine {
     /// Returns whether the package of a program is not installed.
     pub(super) fn lacks_package(&self, program: &str) -> bool {
+        if self.absent_clients.contains(&program) {
+            return true;
+        }
         let Some((_, start)) = PACKAGES.iter().find(|(name, _)| *name == program) else {
             return false;
         };

@@ -44,7 +44,14 @@ impl Cluster {
     }
 
     fn create(config: Config, sink: &mut AnySink) -> Self {
-        let topology = Topology::new(&config);
+        let mut topology = Topology::new(&config);
+        if (config.pod_range, config.service_range) != (Config::POD_RANGE, Config::SERVICE_RANGE) {
+            let master = machine_info(&config, &topology, topology.master(0));
+            let [pods, services] =
+                [config.pod_range, config.service_range].map(|it| it.to_string());
+            let installation = machines::Installation::with_subnets(&master, &pods, &services);
+            topology.installation = Some(Arc::new(installation));
+        }
         let rng = Rng::new(config.seed);
         let mut network = Network::new(config.costs.network.clone());
         for host in topology.hosts() {
@@ -59,6 +66,13 @@ impl Cluster {
         }
         if config.style == Style::Kubeadm {
             terminal.trust(&root_ca(&config, &topology));
+        }
+        if let Some((name, url)) = &config.context {
+            let master = machine_info(&config, &topology, topology.master(0));
+            let mut files = machines::files(&master);
+            let admin = files.find(|(path, _)| path == "/etc/kubernetes/admin.conf");
+            let text = admin.as_ref().and_then(|(_, entry)| entry.kind.text());
+            text.into_iter().for_each(|text| terminal.adopt_kubeconfig(text, name, url));
         }
         let mut cluster = Self {
             rng,
@@ -176,9 +190,8 @@ pub(crate) fn is_spare(config: &Config, topology: &Topology, host: HostId) -> bo
 }
 
 /// Returns the size of a host's disk in bytes.
-pub(crate) fn disk_size(config: &Config, topology: &Topology, host: HostId) -> u64 {
-    let size =
-        worker(config, topology, host).map_or(Machine::new("").disk, |worker| worker.disk.clone());
+pub(crate) fn disk_size(config: &Config, host: HostId) -> u64 {
+    let size = config.machine(host).map_or(Machine::new("").disk, |it| it.disk.clone());
     Quantity::parse(&size).map_or(0, |size| size.value().unsigned_abs())
 }
 
@@ -284,7 +297,12 @@ pub(crate) fn apiserver(
     ];
     let neighbors =
         neighbors.map(|(name, component)| (Str::new_static(name), topology.address(component)));
-    let own = apiserver::Settings::new(etcd, advertised);
+    let mut own = apiserver::Settings::new(etcd, advertised);
+    if config.service_range != Config::SERVICE_RANGE
+        && let Some(range) = apiserver::Range::parse(&config.service_range.to_string())
+    {
+        Arc::make_mut(&mut own.options).services = range;
+    }
     let master = || machine_info(config, topology, topology.master(0));
     let addons = if config.has_dns { addons.all(config, &master()) } else { List::default() };
     apiserver::Settings { host, costs, nodes, neighbours: neighbors.into(), addons, ..own }
@@ -304,7 +322,7 @@ pub(crate) fn controllers(config: &Config) -> controllers::Config {
         node_cidrs: (config.style == Style::Kubeadm
             || config.ground != Ground::Own
             || !config.has_network)
-            .then(|| Str::new_static("10.244")),
+            .then(|| config.pod_range.to_string().into()),
         costs: config.costs.controllers.clone(),
         ..controllers::Config::default()
     }
@@ -313,22 +331,21 @@ pub(crate) fn controllers(config: &Config) -> controllers::Config {
 /// Returns the configuration of a host's kubelet.
 pub(crate) fn kubelet(config: &Config, topology: &Topology, host: HostId) -> kubelet::Config {
     let master = topology.is_master(host);
-    let machine = match master {
-        true => Machine { cpu: "2".into(), memory: "4Gi".into(), ..Machine::new("") },
-        false => config.workers[usize::from(host.0) - usize::from(config.masters)].clone(),
-    };
+    let machine = config.machine(host).cloned().unwrap_or_else(|| Machine::master(""));
+    let [a, b, c, _] = config.pod_range.address().octets();
+    let dns = Ipv4Addr::from_bits(config.service_range.address().to_bits() | 10);
     let mut labels: StrMap = machine.labels.iter().cloned().collect();
     let mut taints = taints(&machine);
     if master {
         labels = labels
             .with(CONTROL_PLANE, "")
             .with("node.kubernetes.io/exclude-from-external-load-balancers", "");
-        taints = master_taints(topology, host);
+        taints.extend(master_taints(topology, host).into_iter().filter(|_| config.taints_masters));
     }
     kubelet::Config {
         name: topology.name(host).clone(),
         address: topology.ip(host).clone(),
-        pod_network: [10, 244, host.0 as u8],
+        pod_network: [a, b, c | host.0 as u8],
         labels,
         annotations: StrMap::default(),
         taints: taints.into(),
@@ -343,6 +360,7 @@ pub(crate) fn kubelet(config: &Config, topology: &Topology, host: HostId) -> kub
         restarts: kubelet::Waits::USUAL,
         options: kubelet::Options {
             single_process_oom_kill: config.has_cgroup_v1(),
+            cluster_dns: dns.to_string().into(),
             ..kubelet::Options::default()
         },
         version: config.version.clone(),

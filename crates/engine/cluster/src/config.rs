@@ -1,18 +1,20 @@
 //! Cluster configuration. Together with its seed and the commands issued, it determines the entire
 //! run.
 
+use std::net::Ipv4Addr;
 use std::sync::Arc;
 
 use super::{Engine, Installer};
 use orrery_api::Str;
 use orrery_apiserver as apiserver;
+use orrery_cidr::Cidr;
 use orrery_controllers as controllers;
 use orrery_etcd as etcd;
 use orrery_kubelet as kubelet;
 use orrery_machines as machines;
 use orrery_network as network;
 use orrery_scheduler as scheduler;
-use orrery_sim::Time;
+use orrery_sim::{HostId, Time};
 
 /// The hosts, installation and timing of a cluster.
 #[derive(Clone, Debug)]
@@ -25,12 +27,24 @@ pub struct Config {
     pub masters: u8,
     /// The master names; empty for the defaults.
     pub named: Vec<Str>,
+    /// The machines of the first masters, for those that differ from [`Machine::master`].
+    pub master_machines: Vec<Machine>,
     /// The number of masters, counted from the end, that have no etcd member yet and are reserved
     /// for added members.
     pub spares: u8,
     pub workers: Vec<Machine>,
     /// The images preloaded on every node.
     pub images: Vec<Str>,
+    /// The ranges of pod and Service addresses with which kubeadm installed the cluster.
+    pub pod_range: Cidr,
+    pub service_range: Cidr,
+    /// Whether the masters register with the taint that keeps pods away.
+    pub taints_masters: bool,
+    /// The add-ons that were installed with the cluster.
+    pub preinstalled: Vec<Preinstalled>,
+    /// The name of the workstation's context and the URL of its server, if its kubeconfig is a
+    /// copy of the first master's.
+    pub context: Option<(Str, Str)>,
     /// Whether CoreDNS is installed, as kubeadm does.
     pub has_dns: bool,
     /// Whether a CNI plugin is installed. Without one, nodes stay NotReady.
@@ -58,6 +72,36 @@ pub struct Config {
     pub style: Style,
     /// The simulated latencies of each component.
     pub costs: Costs,
+}
+
+/// An add-on that a cluster can have from its start.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Preinstalled {
+    Calico,
+    /// local-path-provisioner, whose StorageClass is the default one.
+    LocalPath,
+}
+
+impl Preinstalled {
+    pub const ALL: [Self; 2] = [Self::Calico, Self::LocalPath];
+
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Calico => "calico",
+            Self::LocalPath => "local-path",
+        }
+    }
+
+    pub(crate) fn manifest(self) -> String {
+        match self {
+            Self::Calico => include_str!("../../../../examples/calico.yaml").to_owned(),
+            Self::LocalPath => include_str!("../../../../examples/local-path.yaml").replace(
+                "{name: local-path}",
+                "{name: local-path, annotations: \
+                 {storageclass.kubernetes.io/is-default-class: 'true'}}",
+            ),
+        }
+    }
 }
 
 /// The images on the machines where the drills were recorded.
@@ -96,12 +140,14 @@ pub enum Ground {
     Managed,
 }
 
-/// A worker machine.
+/// A machine of the cluster.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Machine {
     pub name: Str,
     /// The IP address; empty for the default.
     pub ip: Str,
+    /// The port of the workstation's loopback address that leads to its sshd; 0 for none.
+    pub ssh_port: u16,
     /// The CPU capacity, such as `4`.
     pub cpu: Str,
     /// The memory capacity, such as `8Gi`.
@@ -134,11 +180,17 @@ pub struct Costs {
 }
 
 impl Machine {
+    /// Creates a master with 2 CPUs and 4 GiB of memory.
+    pub fn master(name: impl Into<Str>) -> Self {
+        Self { cpu: Str::new_static("2"), memory: Str::new_static("4Gi"), ..Self::new(name) }
+    }
+
     /// Creates a worker with 4 CPUs and 8 GiB of memory.
     pub fn new(name: impl Into<Str>) -> Self {
         Self {
             name: name.into(),
             ip: Str::default(),
+            ssh_port: 0,
             cpu: Str::new_static("4"),
             memory: Str::new_static("8Gi"),
             disk: Str::new_static("100Gi"),
@@ -164,6 +216,19 @@ pub enum Packages {
 }
 
 impl Config {
+    /// The usual ranges of pod and Service addresses.
+    pub const POD_RANGE: Cidr = Cidr::new(Ipv4Addr::new(10, 244, 0, 0), 16);
+    pub const SERVICE_RANGE: Cidr = Cidr::new(Ipv4Addr::new(10, 96, 0, 0), 12);
+
+    /// Returns the machine of a host, by its place among the masters and then the workers; `None`
+    /// for a usual master.
+    pub(crate) fn machine(&self, host: HostId) -> Option<&Machine> {
+        match usize::from(host.0).checked_sub(self.masters.into()) {
+            Some(at) => self.workers.get(at),
+            None => self.master_machines.get(usize::from(host.0)),
+        }
+    }
+
     /// Returns the playground's default: a kubeadm cluster with 3 masters and 3 workers.
     pub fn teaching(seed: u64) -> Self {
         let small =
@@ -242,6 +307,12 @@ impl Config {
             start,
             masters,
             named: Vec::new(),
+            master_machines: Vec::new(),
+            pod_range: Self::POD_RANGE,
+            service_range: Self::SERVICE_RANGE,
+            taints_masters: true,
+            preinstalled: Vec::new(),
+            context: None,
             spares: 0,
             workers,
             images: Vec::new(),

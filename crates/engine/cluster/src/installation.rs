@@ -3,10 +3,11 @@
 
 use std::sync::Arc;
 
-use super::config::Style;
+use super::config::{Config, Style};
 use super::topology::port;
 use super::{AnySink, Cluster, bootstrap};
 use orrery_api::Str;
+use orrery_cidr::Cidr;
 use orrery_controllers as controllers;
 use orrery_machines::tools::{ToolResult, Unit};
 use orrery_machines::{Installation, kernel, packages};
@@ -25,7 +26,11 @@ impl Cluster {
         let members: Vec<HostId> = members.copied().collect();
         // Files that are generated later would belong to the new cluster.
         members.iter().for_each(|host| self.init_host_files(*host));
-        Arc::make_mut(&mut self.topology).installation = Some(installation);
+        let topology = Arc::make_mut(&mut self.topology);
+        topology.pod_range = Cidr::parse(installation.pod_subnet()).unwrap_or(Config::POD_RANGE);
+        topology.service_range =
+            Cidr::parse(installation.service_subnet()).unwrap_or(Config::SERVICE_RANGE);
+        topology.installation = Some(installation);
         let new_ca = bootstrap::root_ca(&self.config, &self.topology);
         if new_ca != old_ca {
             Arc::make_mut(&mut self.topology).former_members = members;

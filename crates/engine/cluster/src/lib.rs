@@ -123,7 +123,7 @@ use simulator::Simulator;
 use sink::AnySink;
 
 pub use command::{Command, MemberAction, MessageAction};
-pub use config::{Config, Costs, Ground, Machine, Packages, Style};
+pub use config::{Config, Costs, Ground, Machine, Packages, Preinstalled, Style};
 pub use drill::{DrillAction, Exercise};
 #[doc(hidden)]
 pub use etcd_writes::{EtcdWrite, WriteState};

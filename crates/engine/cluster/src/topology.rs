@@ -1,13 +1,15 @@
 //! Cluster topology: hosts, ports and the components that listen on them.
 
+use std::collections::BTreeSet;
 use std::fmt;
 use std::net::Ipv4Addr;
 
 use serde::{Deserialize, Serialize};
 
+use super::Config;
 use super::external_clients::LINES_MAX;
-use super::{Config, Machine};
 use orrery_api::Str;
+use orrery_cidr::Cidr;
 use orrery_sim::{Address, HostId, SharedSort};
 
 /// A component of the simulation.
@@ -94,6 +96,8 @@ pub struct Topology {
     addresses: Vec<Str>,
     /// The same addresses, parsed.
     ipv4s: Vec<Option<Ipv4Addr>>,
+    pub(super) pod_range: Cidr,
+    pub(super) service_range: Cidr,
     /// The configuration that the user gave `kubeadm init`; `None` for the standard one.
     pub(super) installation: Option<std::sync::Arc<orrery_machines::Installation>>,
     /// The nodes of an earlier cluster that were not reset, and so reject the current CA.
@@ -106,17 +110,8 @@ impl Topology {
         let masters = config.master_names();
         let mut names: Vec<Str> = masters.to_vec();
         names.extend(config.workers.iter().map(|worker| worker.name.clone()));
-        let mut addresses: Vec<Str> =
-            (0..masters.len()).map(|n| format!("192.168.1.{}", 11 + n).into()).collect();
-        let address = |(n, worker): (usize, &Machine)| match worker.ip.is_empty() {
-            true => worker_address(n),
-            false => worker.ip.clone(),
-        };
-        addresses.extend((1..).zip(&config.workers).map(address));
-        for (name, address) in [("load-balancer", "192.168.1.10"), ("you", "192.168.1.2")] {
-            names.push(Str::new_static(name));
-            addresses.push(Str::new_static(address));
-        }
+        names.extend(["load-balancer", "you"].map(Str::new_static));
+        let addresses = addresses(config);
         let ipv4s = addresses.iter().map(|address| address.parse().ok()).collect();
         let mut by_name: Vec<HostId> = (0..names.len() as u16).map(HostId).collect();
         by_name.shared_sort_by_key(|host| &names[usize::from(host.0)]);
@@ -126,6 +121,8 @@ impl Topology {
             by_name,
             addresses,
             ipv4s,
+            pod_range: config.pod_range,
+            service_range: config.service_range,
             installation: None,
             former_members: Vec::new(),
         }
@@ -190,6 +187,26 @@ impl Topology {
     /// Returns a host's address; `None` if its [`Machine::ip`] is not an IPv4 address.
     pub(crate) fn ipv4(&self, host: HostId) -> Option<Ipv4Addr> {
         self.ipv4s[usize::from(host.0)]
+    }
+
+    pub(crate) fn is_pod_address(&self, ip: Ipv4Addr) -> bool {
+        self.pod_range.contains(ip) && self.host_at(ip).is_none()
+    }
+
+    pub(crate) fn is_service_address(&self, ip: Ipv4Addr) -> bool {
+        self.service_range.contains(ip)
+    }
+
+    /// Returns whether an address is on the network of the machines, or of one of them.
+    pub(crate) fn is_on_lan(&self, ip: Ipv4Addr) -> bool {
+        self.ipv4s.iter().flatten().any(|own| own.octets()[..2] == ip.octets()[..2])
+    }
+
+    /// Returns whether an address is reachable only from inside the cluster.
+    pub(crate) fn is_internal(&self, ip: Ipv4Addr) -> bool {
+        // A stand-in kubelet's pods and a further ServiceCIDR are elsewhere in 10.0.0.0/8.
+        let is_beside = ip.octets()[0] == 10 && !self.is_on_lan(ip);
+        is_beside || self.is_service_address(ip) || self.is_pod_address(ip)
     }
 
     /// Returns the first host with an address.
@@ -273,11 +290,28 @@ impl Topology {
     }
 }
 
-/// Returns the IP address of the `n`th worker, counted from 1.
-fn worker_address(n: usize) -> Str {
-    // Addresses start at 192.168.1.101, as in the recordings, and overflow into the next subnets.
-    let n = 100 + n;
-    format!("192.168.{}.{}", 1 + n / 256, n % 256).into()
+/// Returns the address of each host. Those that have none of their own are on the first master's
+/// network, and take the next free address if theirs is chosen.
+fn addresses(config: &Config) -> Vec<Str> {
+    let masters = u32::from(config.masters);
+    let workers = config.workers.len() as u32;
+    let own = |at: usize| Some(&config.machine(HostId(at as u16))?.ip).filter(|it| !it.is_empty());
+    let first = own(0).and_then(|it| it.parse().ok()).unwrap_or(Ipv4Addr::new(192, 168, 1, 0));
+    let chosen = (0..(masters + workers) as usize).filter_map(|at| own(at)?.parse().ok());
+    let mut taken: BTreeSet<Ipv4Addr> = chosen.collect();
+    // The workers' start at .101, as in the recordings, and overflow into the next subnets.
+    let offsets = (11..11 + masters).chain(101..101 + workers).chain([10, 2]);
+    let address = |(at, offset): (usize, u32)| {
+        if let Some(own) = own(at) {
+            return own.clone();
+        }
+        let mut bits = (first.to_bits() & !0xff).wrapping_add(offset);
+        while !taken.insert(Ipv4Addr::from_bits(bits)) {
+            bits = bits.wrapping_add(1);
+        }
+        Ipv4Addr::from_bits(bits).to_string().into()
+    };
+    offsets.enumerate().map(address).collect()
 }
 
 #[cfg(test)]

@@ -40,6 +40,7 @@ const ADDONS: &[(&str, &[(&str, &str)])] = &[
         &[("ingress-nginx.yaml", include_str!("../../../../examples/ingress-nginx.yaml"))],
     ),
     ("gateway-api", &[("gateway-api.yaml", include_str!("../../../../examples/gateway-api.yaml"))]),
+    ("local-path", &[("local-path.yaml", include_str!("../../../../examples/local-path.yaml"))]),
     ("logging", &[("logging.yaml", include_str!("../../../../examples/logging.yaml"))]),
     ("calico", &[("calico.yaml", include_str!("../../../../examples/calico.yaml"))]),
     ("flannel", &[("flannel.yaml", include_str!("../../../../examples/flannel.yaml"))]),

@@ -124,7 +124,7 @@ pub use orrery_encoding::decode;
 pub use orrery_images::profile::diagnose as diagnose_profile;
 pub use parse::Reader;
 pub use run::{ScriptRunner, run};
-pub use setup::written as cluster;
+pub use setup::{PRESETS, written as cluster};
 pub use transcript::{Played, Transcript, Verdict};
 
 /// The engine's version. It changes whenever the same script would give another record.

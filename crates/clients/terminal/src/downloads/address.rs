@@ -22,7 +22,14 @@ pub(super) struct LibraryManifest {
     text: &'static str,
 }
 
-static LIBRARY: [LibraryManifest; 6] = [
+static LIBRARY: [LibraryManifest; 7] = [
+    LibraryManifest {
+        file: "local-path.yaml",
+        repositories: &["rancher/local-path-provisioner/"],
+        sites: &[],
+        paths: &["/local-path-storage.yaml"],
+        text: include_str!("../../../../../examples/local-path.yaml"),
+    },
     LibraryManifest {
         file: "calico.yaml",
         repositories: &["projectcalico/calico/"],

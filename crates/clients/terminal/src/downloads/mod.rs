@@ -6,6 +6,7 @@
 //! Invariant: without that input the program fails, so no script or replay can cause a request.
 
 mod address;
+mod installers;
 
 use std::fmt;
 use std::net::Ipv4Addr;
@@ -222,6 +223,9 @@ impl Terminal {
         } else if let Some(manifest) = LibraryManifest::at(&url) {
             self.hint_about(&program, Hint::LibraryCopy(manifest.file));
             Ok(manifest.text())
+        } else if let Some((name, text)) = installers::stand_in(&url) {
+            self.hint_about(&program, Hint::SimulatedProgram(name));
+            Ok(text)
         } else if let Some(key) = super::packages::signing_key(&url) {
             Ok(key)
         } else if Source::of(&url).is_none() {
@@ -239,6 +243,11 @@ impl Terminal {
     }
 
     fn resume(&mut self, program: Downloader, url: &Str, outcome: Outcome) {
+        let is_unanswered = !matches!(outcome, Ok(_) | Err(DownloadError::Status(_)));
+        let shell = self.machine.channel(program.pid()) as usize;
+        if is_unanswered && let Some(results) = self.world.results(shell) {
+            results.add_failed_download(url.clone());
+        }
         match outcome {
             Err(error) => self.hint_about(&program, Hint::NotDownloaded(error)),
             Ok(_) if is_github_page(url) => self.hint_about(&program, Hint::GitHubPage),

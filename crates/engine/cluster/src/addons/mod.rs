@@ -32,6 +32,9 @@ impl AddonCache {
             // kubeadm's last object stays the last, because it marks that all were created.
             text = format!("{}---\n{text}", cloud_manager::MANIFEST);
         }
+        for addon in &config.preinstalled {
+            text = format!("{}---\n{text}", addon.manifest());
+        }
         if *self.text != text {
             let (documents, _) = manifest::read(&text);
             self.objects = documents.into_iter().map(|document| document.value).collect();

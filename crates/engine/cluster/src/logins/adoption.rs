@@ -62,12 +62,19 @@ impl Cluster {
     }
 
     /// Returns the script that adds an administrator's context, with a cluster and a user of the
-    /// same name. Fails on a node, where the workstation's address of the cluster does not work.
+    /// same name. A master's context has the cluster and the user of kubeadm's kubeconfig instead.
+    /// Fails on another node, where the workstation's address of the cluster does not work.
     pub(super) fn add_context(&self, name: &str, from: HostId) -> Result<String, String> {
+        let name = shell_word(name);
+        if self.config.style == Style::Kubeadm && self.topology.is_master(from) {
+            return Ok(format!(
+                "kubectl config set-context {name} --cluster=kubernetes --user=kubernetes-admin \
+                 --namespace=default >/dev/null\n"
+            ));
+        }
         if from != self.topology.user_host() {
             return Err("run this command on the workstation".into());
         }
-        let name = shell_word(name);
         let trust = match self.config.style {
             Style::Kubeadm => format!(
                 "--embed-certs --certificate-authority=/dev/stdin <<'CA'\n{}\nCA",

@@ -13,11 +13,6 @@ use crate::Cluster;
 /// Runs a command in a temporary pod that has every network program of the terminal.
 const IN_POD: &str = "kubectl run toolbox --rm -i --restart=Never --image=nicolaka/netshoot";
 
-/// Returns whether an address is in the default range of Services.
-fn is_service_address(ip: Ipv4Addr) -> bool {
-    matches!(ip.octets(), [10, 96..=111, ..])
-}
-
 impl Cluster {
     /// Gives a hint for each new call of the terminal that cannot arrive.
     pub(crate) fn show_detours(&mut self) {
@@ -50,8 +45,8 @@ impl Cluster {
             let line = format!("ssh {} {}", self.topology.name(node), shell_word(&command));
             let detour = Detour { kind: DetourKind::ClusterAddress, target, line };
             // A Service's address answers no ping, wherever that comes from.
-            let would_answer =
-                self.is_pod_address(ip) || attempt.port.is_some() && is_service_address(ip);
+            let would_answer = self.is_pod_address(ip)
+                || attempt.port.is_some() && self.topology.is_service_address(ip);
             return (machine.is_none() && would_answer).then_some(detour);
         }
         let is_listed = |host| lookup_hosts_file(self.files_of(host)?.get("/etc/hosts")?, &target);
@@ -63,9 +58,9 @@ impl Cluster {
         Some(Detour { kind: DetourKind::ServiceName, target, line })
     }
 
-    /// Returns whether an address is a pod's, or in the default range of pods.
+    /// Returns whether an address is a pod's, or in the range of pods.
     fn is_pod_address(&self, ip: Ipv4Addr) -> bool {
-        matches!(ip.octets(), [10, 244, ..]) || self.backend_pod(ip).is_some()
+        self.topology.is_pod_address(ip) || self.backend_pod(ip).is_some()
     }
 
     fn is_node_port(&self, port: u16) -> bool {

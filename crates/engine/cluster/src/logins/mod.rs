@@ -154,10 +154,11 @@ impl Cluster {
             terminal::ROOT_HOME,
             terminal::ROOT,
         );
-        files.capacity = bootstrap::disk_size(&self.config, &self.topology, host);
+        files.capacity = bootstrap::disk_size(&self.config, host);
         let servers = self.server_urls(host);
+        let absent_clients = machine_info.runtime.absent_clients();
         self.hosts[host].state = Some(Box::new(HostState::new(&files)));
-        let machine = RemoteMachine { id: host, env, files, servers };
+        let machine = RemoteMachine { id: host, env, files, absent_clients, servers };
         Arc::make_mut(&mut self.terminal).add_host(machine);
         self.write_tuning(host, orrery_etcd::Tuning::default());
         if let Ok(at) = u8::try_from(host.0)

@@ -7,6 +7,7 @@ use orrery_machines::tools::ToolResult;
 use orrery_sim::{Duration, HostId, Printout, wrap};
 use orrery_terminal::{self as terminal, HostResult, ROOT_HOME};
 use orrery_userland::files::{Entry, absolute_path};
+use orrery_userland::net::lookup_hosts_file;
 use orrery_userland::{Files as _, Stream};
 
 const LOGIN_DURATION: Duration = Duration::from_millis(120);
@@ -45,7 +46,10 @@ impl Cluster {
         from: HostId,
     ) -> Result<HostId, ToolResult> {
         let name = destination.rsplit('@').next().unwrap_or_default();
-        let is_address = |host: &HostId| *self.topology.ip(*host) == *name;
+        let hosts = self.files_of(from).and_then(|files| files.get("/etc/hosts"));
+        let listed = hosts.and_then(|text| lookup_hosts_file(text, name));
+        let address = listed.map_or_else(|| name.to_owned(), |it| it.to_string());
+        let is_address = |host: &HostId| *self.topology.ip(*host) == *address;
         let host = self.topology.host(name).or_else(|| self.topology.hosts().find(is_address));
         let host = host.or(matches!(name, "localhost" | "127.0.0.1").then_some(from));
         let host = host.ok_or_else(|| {
@@ -53,6 +57,14 @@ impl Cluster {
                 format!("ssh: Could not resolve hostname {name}: Name or service not known\n");
             ToolResult { unknown_machine: Some(name.into()), ..ToolResult::failed(255, text) }
         })?;
+        // The workstation forwards some of its ports to the machines, as Vagrant does.
+        let is_forwarded = |it: &HostId| {
+            let port = self.config.machine(*it).map(|it| it.ssh_port).filter(|it| *it > 0);
+            port.is_some() && port == invocation.other_port.and_then(|it| it.parse().ok())
+        };
+        let is_workstation = host == from && from == self.topology.user_host();
+        let forwarded = self.topology.hosts().find(is_forwarded).filter(|_| is_workstation);
+        let host = forwarded.unwrap_or(host);
         let refused = |reason: &str, duration: Duration| {
             let port = invocation.other_port.unwrap_or("22");
             let text = format!("ssh: connect to host {name} port {port}: {reason}\n");
@@ -66,7 +78,8 @@ impl Cluster {
             return refused("Connection timed out", CONNECT_TIMEOUT);
         }
         let has_sshd = ![self.topology.balancer(), self.topology.user_host()].contains(&host);
-        if !has_sshd || self.config.style == Style::Etcd || invocation.other_port.is_some() {
+        let is_closed = invocation.other_port.is_some() && forwarded.is_none();
+        if !has_sshd || self.config.style == Style::Etcd || is_closed {
             return refused("Connection refused", Duration::ZERO);
         }
         self.init_host_files(host);

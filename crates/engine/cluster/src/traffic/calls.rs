@@ -10,7 +10,7 @@ use std::sync::Arc;
 use super::request::Request;
 use super::routing::{Destination, PacketSource};
 use super::spans::{SPAN_HEADER, SpanId};
-use super::{CallError, CallTrace, DataPlane, Hop, LOOKUP_DURATION, is_cluster_internal};
+use super::{CallError, CallTrace, DataPlane, Hop, LOOKUP_DURATION};
 use crate::event::{Event, Timer};
 use crate::topology::Component;
 use orrery_addons as addons;
@@ -53,7 +53,7 @@ impl DataPlane<'_> {
                     let source = self.view().node_source(node);
                     self.route_call(number, 0, &intent, ip, source, &mut trace)
                 }
-                (Some(ip), None) if is_cluster_internal(ip) => {
+                (Some(ip), None) if self.topology.is_internal(ip) => {
                     self.record_hop(&mut trace, Hop::Failed(CallError::Inside(ip)));
                     Some(trace.time_out(&intent, ip))
                 }

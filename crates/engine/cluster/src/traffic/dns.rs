@@ -8,7 +8,7 @@ use std::net::{Ipv4Addr, SocketAddrV4};
 
 use super::hop::Hop;
 use super::routing::PacketSource;
-use super::{CallError, CallTrace, DataPlane, LOOKUP_DURATION, is_cluster_internal};
+use super::{CallError, CallTrace, DataPlane, LOOKUP_DURATION};
 use orrery_api::{Object, Resource, Str};
 use orrery_dns::{self as dns, DnsResponse, ForwardError, LookupResult, Question, Resolver, tools};
 use orrery_network::{Flow, Protocol};
@@ -72,7 +72,8 @@ impl DataPlane<'_> {
         machine: Option<HostId>,
         name: &str,
     ) -> Option<Ipv4Addr> {
-        if name == "localhost" {
+        // Linux takes the unspecified address for the machine's own.
+        if matches!(name, "localhost" | "0.0.0.0") {
             return Some(Ipv4Addr::LOCALHOST);
         }
         let hosts = self.terminal.file("/etc/hosts").map_or("", Str::as_str);
@@ -81,6 +82,7 @@ impl DataPlane<'_> {
             .ok()
             .or_else(|| lookup_hosts_file(own?, name))
             .or_else(|| lookup_hosts_file(hosts, name))
+            .or_else(|| machine.and(self.topology.ipv4(self.topology.host(name)?)))
             .or_else(|| dns::wildcard_address(name))
     }
 
@@ -176,7 +178,7 @@ impl DataPlane<'_> {
                     return Err((ForwardError::Refused, Some(CallError::NoDns)));
                 }
                 Some(Fate::Dropped) => return Err(dropped(CallError::NoDns)),
-                None if !is_cluster_internal(flow.to) => (flow.to, flow.port),
+                None if !self.topology.is_internal(flow.to) => (flow.to, flow.port),
                 None => {
                     let node = self.topology.name(source.host).clone();
                     return Err(dropped(CallError::Lagging(node, "kube-dns".into())));
@@ -200,7 +202,7 @@ impl DataPlane<'_> {
                 self.serve_query(server, flow, query, trace)
             }
             None if dns::is_outside_resolver(ip) => Ok(dns::outside(query.question)),
-            None if is_cluster_internal(ip) => {
+            None if self.topology.is_internal(ip) => {
                 let node = self.view().dead_node_at(ip);
                 Err(dropped(node.map_or(CallError::NoPodAt(ip), CallError::Silent)))
             }

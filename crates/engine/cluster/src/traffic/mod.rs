@@ -41,8 +41,6 @@ mod tls;
 mod trace;
 mod ways;
 
-use std::net::Ipv4Addr;
-
 pub use error::CallError;
 pub use hop::Hop;
 pub(crate) use request::RequestId;
@@ -57,8 +55,3 @@ use orrery_sim::Duration;
 const LOOKUP_DURATION: Duration = Duration::from_micros(600);
 /// The default TCP connect timeout: a SYN and its six retransmissions.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(127);
-
-/// Returns whether an address is a pod or Service IP, reachable only from the cluster's machines.
-fn is_cluster_internal(ip: Ipv4Addr) -> bool {
-    ip.octets()[0] == 10
-}

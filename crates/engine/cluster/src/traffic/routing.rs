@@ -10,7 +10,7 @@ use std::sync::Arc;
 
 use super::hop::Hop;
 use super::local_endpoints::LocalListener;
-use super::{CallError, CallTrace, DataPlane, Way, is_cluster_internal};
+use super::{CallError, CallTrace, DataPlane, Way};
 use orrery_api::{Collection, HttpResponse, Object, Resource};
 use orrery_dns::Resolver;
 use orrery_network::{Flow, Protocol};
@@ -172,13 +172,13 @@ impl DataPlane<'_> {
     ) -> Destination {
         let ip = flow.to;
         let is_virtual = self.view().host_for_virtual_ip(ip).is_some();
-        let (error, destination) = match ip.octets() {
-            [10, 244, ..] => (CallError::NoPodAt(ip), Destination::Dropped),
-            octets if is_virtual || matches!(octets, [10, 96..112, ..]) => {
+        let (error, destination) = match ip {
+            _ if self.topology.is_pod_address(ip) => (CallError::NoPodAt(ip), Destination::Dropped),
+            _ if is_virtual || self.topology.is_service_address(ip) => {
                 let service = self.service_in_rules(host, flow);
                 (self.view().diagnose_no_rule(flow, host, service.as_ref()), Destination::Dropped)
             }
-            [192, 168, ..] if self.topology.host_at(ip).is_none() => {
+            _ if self.topology.is_on_lan(ip) && self.topology.host_at(ip).is_none() => {
                 (self.view().diagnose_unannounced_ip(ip), Destination::Unresolved)
             }
             _ if self.cloud.is_some_and(|cloud| cloud.balancer_at(ip).is_some()) => {
@@ -223,13 +223,14 @@ impl DataPlane<'_> {
         let own = self.apply_rules(from, sent, trace.is_recorded);
         let own =
             own.unwrap_or(Passage { fate: unchanged, is_masqueraded: false, hits: Vec::new() });
-        let is_remote = own.fate == unchanged && !is_cluster_internal(flow.to);
+        let is_remote = own.fate == unchanged && !self.topology.is_internal(flow.to);
         let to =
             is_remote.then(|| self.topology.host_at(flow.to)).flatten().filter(|to| *to != from);
         let remote = to.and_then(|to| {
             // What leaves the pod network has its node's address.
             let node_ip = self.topology.ipv4(from);
-            let from = node_ip.filter(|_| is_cluster_internal(sent.from)).unwrap_or(sent.from);
+            let from =
+                node_ip.filter(|_| self.topology.is_internal(sent.from)).unwrap_or(sent.from);
             Some((to, self.apply_rules(to, Flow { from, ..sent }, trace.is_recorded)?))
         });
         let (node, Passage { fate, is_masqueraded, hits }) = remote.unwrap_or((from, own));
@@ -270,10 +271,10 @@ impl DataPlane<'_> {
         }
         match found {
             Some((host, pod)) => Destination::Pod(host, pod, 0),
-            None if is_cluster_internal(ip) => {
-                let error = match ip.octets() {
-                    [10, 96..112, ..] => CallError::NoEcho(ip),
-                    _ => CallError::NoPodAt(ip),
+            None if self.topology.is_internal(ip) => {
+                let error = match self.topology.is_service_address(ip) {
+                    true => CallError::NoEcho(ip),
+                    false => CallError::NoPodAt(ip),
                 };
                 self.record_hop(trace, Hop::Failed(error));
                 Destination::Dropped
@@ -302,7 +303,7 @@ impl DataPlane<'_> {
     ) -> bool {
         let remote = to.map(|(host, _)| *host).filter(|host| *host != source.host);
         let Some((cloud, remote)) = self.cloud.zip(remote) else { return true };
-        let is_from_pod = source.pod.is_some() && is_cluster_internal(source.ip);
+        let is_from_pod = source.pod.is_some() && self.topology.is_internal(source.ip);
         let ends = [remote].into_iter().chain(is_from_pod.then_some(source.host));
         let lacking =
             ends.map(|host| self.topology.name(host)).find(|name| cloud.lacks_route(name));

@@ -108,9 +108,15 @@ impl Span {
     }
 
     /// Notes how far its request has come.
-    pub(super) fn update(&mut self, request: &Request, symptom: Option<Symptom>, now: Time) {
+    pub(super) fn update(
+        &mut self,
+        request: &Request,
+        symptom: Option<Symptom>,
+        now: Time,
+        topology: &crate::Topology,
+    ) {
         let translation = request.trace.translation;
-        let is_to_pod = |ip: Ipv4Addr| matches!(ip.octets(), [10, 244, ..] | [127, ..]);
+        let is_to_pod = |ip: Ipv4Addr| ip.is_loopback() || topology.is_pod_address(ip);
         let server = request.connection.as_ref();
         let accepted = || {
             let ip = server?.pod.get::<Pod>()?.status.pod_ip.parse().ok()?;
@@ -261,7 +267,7 @@ impl DataPlane<'_> {
         let is_path_unknown = node.span.call.as_ref().is_some_and(|call| call.path.is_empty());
         let first_error = if request.is_call() && is_path_unknown { 500 } else { 400 };
         let symptom = Symptom::of(result, first_error);
-        node.span.update(request, symptom, now + request.trace.elapsed);
+        node.span.update(request, symptom, now + request.trace.elapsed, self.topology);
         node.request = None;
         node.server = request.connection.as_ref().map(|to| to.pod.clone());
         if let (Some(_), Some(workload), Some(call)) =
@@ -294,7 +300,7 @@ impl DataPlane<'_> {
                     Phase::Connecting(_) => Symptom::ConnectTimeout,
                     _ => Symptom::ReadTimeout,
                 };
-                span.update(request, Some(symptom), self.sim.now);
+                span.update(request, Some(symptom), self.sim.now, self.topology);
                 span.error = request.delay.clone().or(span.error);
             }
             span

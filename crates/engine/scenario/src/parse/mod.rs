@@ -49,6 +49,8 @@ pub struct Reader {
     logins: terminal::Logins,
     /// Whether an action that needs the running cluster has been parsed.
     acted: bool,
+    /// The line of the last set-up directive, at which a fault of them all is reported.
+    last_setup_line: usize,
     /// Number of branches so far.
     branches: usize,
     lesson_steps: Vec<LessonStep>,
@@ -77,6 +79,7 @@ impl Reader {
             terminal: None,
             logins: terminal::Logins::default(),
             acted: false,
+            last_setup_line: 1,
             branches: 1,
             lesson_steps: Vec::new(),
             translations: Vec::new(),
@@ -105,6 +108,10 @@ impl Reader {
     /// Finishes parsing and returns the script with its errors.
     pub fn end(mut self) -> (Script, Vec<ScriptError>) {
         self.conclude_lesson_step();
+        if let Some(conflict) = self.setup.address_conflict() {
+            let last = Token { line: self.last_setup_line, column: 1, text: "" };
+            self.errors.push(last.error(conflict));
+        }
         if let Some(host) = &self.terminal {
             self.steps.extend(terminal::closing_steps(host, &self.steps, &self.logins));
         }
@@ -210,6 +217,7 @@ impl Reader {
             Some(_) if self.acted => Err(name.error("setup must precede actions")),
             Some(read) => {
                 self.topology = None;
+                self.last_setup_line = line;
                 read.map(|()| Action::Tell)
             }
             None => self.action(name, &mut tokens, lines),

@@ -7,17 +7,21 @@
 //! `node-1`; as with cgroup v1, its OOM killer kills one process and not the container. `drill` is
 //! kubeadm on `master-1` and `worker-1`, with a Deployment `web`.
 
+mod addresses;
+mod presets;
 mod serialize;
 
 use std::time::Duration;
 
+pub use self::presets::PRESETS;
 pub use self::serialize::written;
 use super::tokens::{Token, Tokens};
 use super::{Action, ScriptError, Step};
 use orrery_api::{Quantity, Str};
 use orrery_bundle::escape;
 use orrery_cluster::{
-    Config, Engine, Ground, Installer, Machine, Packages, Style, Time, ZONE_LABEL, is_release,
+    Config, Engine, Ground, Installer, Machine, Packages, Preinstalled, Style, Time, ZONE_LABEL,
+    is_release,
 };
 
 /// The cluster configuration parsed so far.
@@ -104,6 +108,7 @@ impl Setup {
             "lenient-etcd" => tokens.require("yes or no").and_then(is_yes).map(|is_on| {
                 self.config.lenient_etcd = is_on;
             }),
+            "kubeconfig" => self.kubeconfig(tokens),
             "seed" => tokens.require("a number").and_then(|token| {
                 self.config.seed = token.number()?;
                 Ok(())
@@ -119,6 +124,30 @@ impl Setup {
             _ => return None,
         };
         Some(read.and_then(|()| tokens.end()))
+    }
+
+    /// Parses `kubeconfig NAME URL`.
+    fn kubeconfig(&mut self, tokens: &mut Tokens<'_>) -> Result<(), ScriptError> {
+        let name = tokens.require("the name of the context")?;
+        let url = tokens.require("the URL of the API server")?;
+        if self.config.style != Style::Kubeadm || self.config.installer != Installer::Kubeadm {
+            return Err(name.error("only a cluster that kubeadm has installed has this directive"));
+        }
+        if !url.text.starts_with("https://") {
+            return Err(url.error("expected a URL such as https://k8s.example:6443"));
+        }
+        self.config.context = Some((escape::unescape(name.text).into(), url.text.into()));
+        Ok(())
+    }
+
+    /// Reads the directives of a preset, which a test has found to be valid.
+    fn preset(&mut self, text: &str) {
+        for line in text.lines() {
+            let mut tokens = Tokens::of(0, line);
+            if let Some(name) = tokens.next() {
+                self.read(name, &mut tokens);
+            }
+        }
     }
 
     fn masters(&mut self, tokens: &mut Tokens<'_>) -> Result<(), ScriptError> {
@@ -150,8 +179,19 @@ impl Setup {
         if named.len() == NAMED_MAX {
             return Err(name.error(format!("expected at most {NAMED_MAX} masters")));
         }
-        named.push(plain.into());
+        named.push(plain.as_str().into());
         self.config.masters = named.len() as u8;
+        let usual = Machine::master(plain);
+        let machine = self.machine(usual.clone(), tokens)?;
+        if (machine.has_joined, machine.is_spare, machine.runtime) != (true, false, usual.runtime) {
+            return Err(name.error("a master has no joined=, provisioned= or runtime="));
+        }
+        if machine != usual {
+            let Config { named, master_machines, .. } = &mut self.config;
+            let earlier = &named[master_machines.len()..named.len() - 1];
+            master_machines.extend(earlier.iter().cloned().map(Machine::master));
+            master_machines.push(machine);
+        }
         self.named_masters = true;
         Ok(())
     }
@@ -190,6 +230,7 @@ impl Setup {
                 let is_named = self.named_masters || !is_real;
                 self.config = Config {
                     packages: self.config.packages,
+                    master_machines: std::mem::take(&mut self.config.master_machines),
                     named: if is_named { named } else { preset.named.clone() },
                     masters: if self.named_masters { masters } else { preset.masters },
                     workers: if self.named_workers { workers } else { preset.workers },
@@ -199,11 +240,15 @@ impl Setup {
                     ..preset
                 };
             }
+            name if let Some((_, text)) = PRESETS.iter().find(|it| it.0 == name) => {
+                self.preset(text)
+            }
             _ => {
-                return Err(token.error(
-                    "expected bare, kubelets, kubeadm, teaching, empty, hard-way, real, drill \
-                     or etcd",
-                ));
+                return Err(token.error(format!(
+                    "expected bare, kubelets, kubeadm, teaching, empty, hard-way, real, drill, \
+                     etcd, {}",
+                    PRESETS.map(|it| it.0).join(", ")
+                )));
             }
         }
         while let Some(token) = tokens.clone().next() {
@@ -213,8 +258,7 @@ impl Setup {
         Ok(())
     }
 
-    /// Parses an option of `cluster`: `version=`, `packages=`, `cni=`, `joined=`, `prepared=`,
-    /// `cloud=` or `qps=`.
+    /// Parses an option of `cluster`.
     fn cluster_option(&mut self, token: Token<'_>) -> Result<(), ScriptError> {
         if let Some(token) = token.strip_prefix("version=") {
             self.config.version = version(token)?;
@@ -251,8 +295,23 @@ impl Setup {
             }
             self.config.costs.controllers.rate_factor = qps / CONTROLLER_QPS;
             self.config.costs.scheduler.rate = (qps, qps * 2);
+        } else if let Some(value) = token.strip_prefix("pods=") {
+            self.config.pod_range = addresses::range(value, &self.config)?;
+        } else if let Some(value) = token.strip_prefix("services=") {
+            self.config.service_range = addresses::range(value, &self.config)?;
+        } else if let Some(value) = token.strip_prefix("tainted=") {
+            self.config.taints_masters = is_yes(value)?;
+        } else if let Some(value) = token.strip_prefix("with=") {
+            let addon = Preinstalled::ALL.into_iter().find(|it| it.name() == value.text);
+            let addon = addon.ok_or_else(|| value.error("expected calico or local-path"))?;
+            if self.config.style != Style::Kubeadm {
+                return Err(token.error("only a kubeadm cluster has this option"));
+            }
+            self.config.preinstalled.retain(|it| *it != addon);
+            self.config.preinstalled.push(addon);
         } else {
-            let options = "version=, packages=, cni=, joined=, prepared=, cloud= or qps=";
+            let options = "version=, packages=, cni=, joined=, prepared=, cloud=, qps=, pods=, \
+                           services=, tainted= or with=";
             return Err(token.error(format!("expected {options}")));
         }
         Ok(())
@@ -293,7 +352,17 @@ impl Setup {
         if self.named_workers && self.config.workers.iter().any(|worker| worker.name == plain) {
             return Err(name.error("duplicate node name"));
         }
-        let mut machine = Machine::new(plain);
+        let machine = self.machine(Machine::new(plain), tokens)?;
+        self.add(machine);
+        Ok(())
+    }
+
+    /// Parses the options of a machine that has a name.
+    fn machine(
+        &self,
+        mut machine: Machine,
+        tokens: &mut Tokens<'_>,
+    ) -> Result<Machine, ScriptError> {
         while let Some(token) = tokens.next() {
             if let Some(label) = token.strip_prefix("label:") {
                 let (key, value) = pair(label)?;
@@ -310,16 +379,14 @@ impl Setup {
                     escape::unescape(effect).into(),
                 ));
             } else if let Some(ip) = token.strip_prefix("ip=") {
-                machine.ip = address(ip)?;
-                if self.config.workers.iter().any(|worker| worker.ip == machine.ip) {
-                    return Err(ip.error("another node has this address"));
-                }
+                machine.ip = self.address(ip)?;
+            } else if let Some(port) = token.strip_prefix("ssh-port=") {
+                machine.ssh_port = port.number()?;
             } else {
                 machine_option(&mut machine, token)?;
             }
         }
-        self.add(machine);
-        Ok(())
+        Ok(machine)
     }
 
     fn add(&mut self, machine: Machine) {
@@ -405,16 +472,6 @@ fn quantity(token: Token<'_>) -> Result<Str, ScriptError> {
     match Quantity::parse(&text) {
         Some(parsed) if !parsed.is_negative() => Ok(text.into()),
         _ => Err(token.error("an amount such as 2 or 4Gi is needed")),
-    }
-}
-
-/// Parses an address in the user-assignable range of the node network.
-fn address(token: Token<'_>) -> Result<Str, ScriptError> {
-    let text = escape::unescape(token.text);
-    let last = text.strip_prefix("192.168.1.").and_then(|last| last.parse::<u8>().ok());
-    match last {
-        Some(20..=100) => Ok(text.into()),
-        _ => Err(token.error("addresses to choose from are 192.168.1.20 to 192.168.1.100")),
     }
 }
 

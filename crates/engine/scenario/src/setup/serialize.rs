@@ -13,6 +13,7 @@ pub fn written(config: &Config) -> String {
     let is_default = (default.style, default.masters, &default.named) == (*style, *masters, named)
         && default.workers == *workers
         && images.is_empty()
+        && config.master_machines.is_empty()
         && config.installer == Installer::Kubeadm;
     let mut options = String::new();
     if config.version != default.version {
@@ -37,6 +38,16 @@ pub fn written(config: &Config) -> String {
     if config.costs.controllers.rate_factor > 1 {
         options += &format!(" qps={}", config.costs.controllers.rate_factor * CONTROLLER_QPS);
     }
+    if config.pod_range != default.pod_range {
+        options += &format!(" pods={}", config.pod_range);
+    }
+    if config.service_range != default.service_range {
+        options += &format!(" services={}", config.service_range);
+    }
+    if !config.taints_masters {
+        options += " tainted=no";
+    }
+    options.extend(config.preinstalled.iter().map(|it| format!(" with={}", it.name())));
     let kind = match style {
         _ if is_default => "teaching",
         _ if config.installer == Installer::NotInstalled => "empty",
@@ -50,9 +61,11 @@ pub fn written(config: &Config) -> String {
     if !is_default {
         out += &match named[..] {
             [] => format!("masters {masters}\n"),
-            _ => named
-                .iter()
-                .map(|name| format!("master {}\n", escape::escape_token(name)))
+            _ => (named.iter().enumerate())
+                .map(|(at, name)| {
+                    let usual = Machine::master(name.clone());
+                    line("master", config.master_machines.get(at).unwrap_or(&usual), &usual)
+                })
                 .collect(),
         };
         out += &serialize_workers(workers);
@@ -60,6 +73,9 @@ pub fn written(config: &Config) -> String {
     out.extend(images.iter().map(|image| format!("image {}\n", escape::escape_token(image))));
     if config.has_dns && *style != Style::Kubeadm {
         out += "dns\n";
+    }
+    if let Some((name, url)) = &config.context {
+        out += &format!("kubeconfig {} {url}\n", escape::escape_token(name));
     }
     if !config.assumes_calls {
         out += "assumed-calls no\n";
@@ -81,32 +97,37 @@ pub fn written(config: &Config) -> String {
 
 fn serialize_workers(workers: &[Machine]) -> String {
     let Some(first) = workers.first() else { return String::new() };
+    let usual = Machine::new("");
     let zones = workers.iter().filter_map(Machine::zone).collect::<VecSet<_>>().len();
     let template = Machine { labels: Vec::new(), ..first.clone() };
     let zones = u8::try_from(zones).unwrap_or(u8::MAX);
     if zones <= ZONES_MAX && group(workers.len(), &template, zones) == workers {
         let zones = if zones > 0 { format!(" zones={zones}") } else { String::new() };
-        return format!("nodes {}{}{zones}\n", workers.len(), machine_options(&template));
+        return format!("nodes {}{}{zones}\n", workers.len(), machine_options(&template, &usual));
     }
-    let one = |worker: &Machine| {
-        let escaped = |text: &Str| escape::escape_token(text);
-        let labels =
-            worker.labels.iter().map(|(k, v)| format!(" label:{}={}", escaped(k), escaped(v)));
-        let taints = worker.taints.iter();
-        let taints =
-            taints.map(|(k, v, e)| format!(" taint:{}={}:{}", escaped(k), escaped(v), escaped(e)));
-        let more: String = labels.chain(taints).collect();
-        format!("node {}{}{more}\n", escaped(&worker.name), machine_options(worker))
-    };
-    workers.iter().map(one).collect()
+    workers.iter().map(|it| line("node", it, &usual)).collect()
+}
+
+/// Formats the directive of one machine.
+fn line(directive: &str, machine: &Machine, usual: &Machine) -> String {
+    let escaped = |text: &Str| escape::escape_token(text);
+    let labels =
+        machine.labels.iter().map(|(k, v)| format!(" label:{}={}", escaped(k), escaped(v)));
+    let taints = machine.taints.iter();
+    let taints =
+        taints.map(|(k, v, e)| format!(" taint:{}={}:{}", escaped(k), escaped(v), escaped(e)));
+    let more: String = labels.chain(taints).collect();
+    format!("{directive} {}{}{more}\n", escaped(&machine.name), machine_options(machine, usual))
 }
 
 /// Formats the options in which a machine differs from the default.
-fn machine_options(machine: &Machine) -> String {
-    let default = Machine::new("");
+fn machine_options(machine: &Machine, default: &Machine) -> String {
     let mut out = String::new();
     if machine.ip != default.ip {
         out += &format!(" ip={}", escape::escape_token(&machine.ip));
+    }
+    if machine.ssh_port > 0 {
+        out += &format!(" ssh-port={}", machine.ssh_port);
     }
     if machine.cpu != default.cpu {
         out += &format!(" cpu={}", escape::escape_token(&machine.cpu));

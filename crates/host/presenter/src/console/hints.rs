@@ -37,6 +37,11 @@ pub(crate) fn korean_hint(hint: &Hint) -> String {
             Hint::ETCD_FLAGS
         ),
         Hint::Detour(detour) => RunHint::of_detour(detour).text[Lang::Ko].clone(),
+        Hint::SimulatedProgram(name) => {
+            format!(
+                "아무것도 다운로드하지 않았습니다. {name} 명령은 시뮬레이션되며, 한 가지 버전이 항상 설치되어 있습니다."
+            )
+        }
         Hint::SavedCopy => "이 세션에 저장된 사본을 사용했습니다. 다시 다운로드하려면 끝에 ?2를 \
                             붙이는 식으로 주소를 바꾸세요."
             .into(),

@@ -15,6 +15,16 @@ pub enum Engine {
 }
 
 impl Engine {
+    /// Returns the clients that do not ship with it.
+    #[doc(hidden)]
+    pub const fn absent_clients(self) -> &'static [&'static str] {
+        match self {
+            Self::Containerd => &["docker"],
+            Self::CriO => &["ctr", "docker", "nerdctl"],
+            Self::Docker => &["nerdctl"],
+        }
+    }
+
     pub const ALL: [Self; 3] = [Self::Containerd, Self::CriO, Self::Docker];
 
     /// Returns the name that prefixes container IDs.

@@ -110,6 +110,26 @@ impl MachineInfo {
 }
 
 impl Installation {
+    /// Returns the standard installation on a first master, with other ranges of addresses.
+    pub fn with_subnets(master: &MachineInfo, pods: &str, services: &str) -> Self {
+        let mut cluster = document(&super::configuration(master));
+        *cluster.entry_path(&["networking", "podSubnet"]) = pods.into();
+        *cluster.entry_path(&["networking", "serviceSubnet"]) = services.into();
+        let terms = super::default_token_options(master.installed_at);
+        let has_balancer = master.masters.len() > 1;
+        Self {
+            cluster,
+            init: Value::Null,
+            kubelet: Value::Null,
+            proxy: Value::Null,
+            server_url: master.server_url.clone(),
+            server_ip: if has_balancer { &master.balancer_ip } else { &master.ip }.clone(),
+            tokens: vec![(super::initial_token(master), terms)],
+            skipped: Vec::new(),
+            keys: master.rng.clone(),
+        }
+    }
+
     /// Returns the pod network's CIDR, which is empty if there is none.
     pub fn pod_subnet(&self) -> &str {
         self.cluster.at_path(&["networking", "podSubnet"]).text()

@@ -22,14 +22,6 @@ const RUN_FLAGS: [&str; 10] =
 const NERDCTL_VERSION: &str = "2.1.2";
 const RUNC_VERSION: &str = "1.3.0";
 
-/// Returns whether the machine's runtime ships with this client.
-pub(super) fn is_installed(client: &str, ctx: &MachineContext<'_>) -> bool {
-    matches!(
-        (ctx.info.runtime, client),
-        (Engine::Containerd, "ctr" | "nerdctl") | (Engine::Docker, "ctr" | "docker")
-    )
-}
-
 /// Runs `docker COMMAND`.
 pub(super) fn docker(args: &[&str], ctx: &MachineContext<'_>) -> ToolResult {
     const DAEMON_DOWN: &str = "Cannot connect to the Docker daemon at unix:///var/run/docker.sock. Is the \

@@ -30,6 +30,8 @@ mod ssh_keygen;
 mod systemctl;
 mod systemctl_status;
 pub mod text;
+mod tput;
+mod tree;
 mod users;
 
 use std::convert::identity;
@@ -241,9 +243,6 @@ pub fn run(argv: &[Str], ctx: &MachineContext<'_>) -> ToolResult {
         name if packages::NAMES.contains(&name) => packages::run(name, &args, ctx),
         name if kernel::NAMES.contains(&name) => kernel::run(name, &args, ctx),
         "crictl" => crictl::crictl(&args, ctx).unwrap_or_else(identity),
-        name @ ("ctr" | "nerdctl" | "docker") if !docker::is_installed(name, ctx) => {
-            ToolResult::failed(127, format!("bash: {name}: command not found\n"))
-        }
         "ctr" => ctr::ctr(&args, ctx),
         "docker" => docker::docker(&args, ctx),
         "reboot" => ToolResult::with_effect(Effect::Reboot),
@@ -273,6 +272,8 @@ pub fn run(argv: &[Str], ctx: &MachineContext<'_>) -> ToolResult {
         "ss" => network::ss(&args, ctx).unwrap_or_else(identity),
         "ssh-keygen" => ssh_keygen::ssh_keygen(&args, ctx).unwrap_or_else(identity),
         "systemctl" => systemctl::systemctl(&args, ctx).unwrap_or_else(identity),
+        "tput" => tput::tput(&args),
+        "tree" => tree::tree(&args, ctx).unwrap_or_else(identity),
         "useradd" => users::useradd(&args, ctx),
         "uptime" => processes::uptime(ctx),
         name => {

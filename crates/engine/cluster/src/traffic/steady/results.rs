@@ -139,7 +139,7 @@ impl DataPlane<'_> {
         let is_entry_lost = self.view().is_entry_lost(plan, node);
         let tree = request.span.and_then(|span| self.traffic.spans.get(span.tree));
         let mut spans = tree.map_or_else(|| vec![Span::of(request)], |it| self.spans_so_far(it));
-        spans[0].update(request, Some(symptom), self.sim.now);
+        spans[0].update(request, Some(symptom), self.sim.now, self.topology);
         if is_entry_lost {
             spans[0].error = Some(CallError::Silent(self.topology.name(node).clone()));
         }

@@ -41,7 +41,10 @@ fn resolve(spec: &str, ctx: &MachineContext<'_>) -> Result<Option<Package>, Stri
         None if !all.is_empty() => {
             Err(format!("E: Version '{pattern}' for '{name}' was not found\n"))
         }
-        None if name.starts_with("kube") || name.starts_with("containerd") => {
+        // These come from a repository that the machine does not have yet.
+        None if name.starts_with("containerd")
+            || matches!(name, "kubeadm" | "kubectl" | "kubelet" | "kubernetes-cni") =>
+        {
             Err(format!("E: Unable to locate package {name}\n"))
         }
         None => Ok(None),

@@ -45,6 +45,8 @@ pub(super) fn run(name: &str, args: &[&str], ctx: &MachineContext<'_>) -> ToolRe
             install::upgrade(names, &args, ctx)
         }
         ("apt" | "apt-get", ["remove" | "purge", names @ ..]) => install::remove(names, &args, ctx),
+        // No archive is kept, and no package is installed only as a dependency that may go.
+        ("apt" | "apt-get", ["clean" | "autoclean" | "autoremove"]) => ToolResult::default(),
         ("apt-mark", [command @ ("hold" | "unhold" | "showhold"), names @ ..]) => {
             mark(command, names, ctx)
         }
