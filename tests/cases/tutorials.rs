@@ -24,6 +24,8 @@ pub(crate) fn trials() -> Vec<Trial> {
         test("tutorials::remedies_become_a_set_up", remedies_become_a_set_up),
         test("tutorials::mistakes_get_no_remedy", mistakes_get_no_remedy),
         test("tutorials::what_cannot_run_exits_with_2", what_cannot_run_exits_with_2),
+        with_data("tutorials::both_formats_of_labs_run_whole", "labs", both_formats_run_whole),
+        test("tutorials::a_lab_says_why_it_is_not_whole", a_lab_says_why_it_is_not_whole),
     ];
     if std::env::var_os("ORRERY_ALL").is_some() {
         trials.push(with_data("tutorials::official_pages_pass", "tutorials", official_pages_pass));
@@ -268,4 +270,35 @@ fn what_cannot_run_exits_with_2() {
     expect(&dir, "--setup good.case setup.md", 2, &["setup.md:7: "]);
     expect(&dir, "--setup bad.case setup.md", 2, &["bad.case:2: "]);
     expect(&dir, "--download repo setup.md", 2, &["expected URL=PATH"]);
+}
+
+fn both_formats_run_whole(dir: &Path) {
+    let summary = "ran whole; 2 of 2 checks passed, 0 of them before their step";
+    expect(dir, "cases/scenario-a", 0, &[summary]);
+    expect(dir, "cases/scenario-b/index.json", 0, &[summary, "the nearest cluster: killercoda-2"]);
+}
+
+fn a_lab_says_why_it_is_not_whole() {
+    let index = r#"{"backend": {"imageid": "kubernetes-kubeadm-1node"}, "details": {
+        "intro": {"background": "setup.sh", "foreground": "wait.sh"},
+        "steps": [{"text": "step.md", "verify": "check.sh"}]}}"#;
+    let solution = "`kubectl create namespace lab`{{exec}}";
+    let check = "kubectl get namespace lab";
+    for (setup, step, check, expected) in [
+        ("set -e; wget https://example.org/a.tgz", solution, check, "lab: needs the internet"),
+        ("true", "Create it. `kubectl get ns`{{exec}}", check, "lab: needs the reader"),
+        ("true", solution, "python3 check.py; exit 0", "lab: not simulated; 0 of 1"),
+        ("true", solution, "kubectl get namespace other", "lab: failed"),
+        ("exit 3", solution, check, "A set-up script ended with exit code 3."),
+    ] {
+        let setup = format!("{setup}\ntouch /tmp/ready");
+        let files = [
+            ("lab/index.json", index),
+            ("lab/setup.sh", &setup),
+            ("lab/wait.sh", "until [ -f /tmp/ready ]; do sleep 1; done"),
+            ("lab/step.md", step),
+            ("lab/check.sh", check),
+        ];
+        expect(&dir_with("lab", &files), "lab", 1, &[expected]);
+    }
 }

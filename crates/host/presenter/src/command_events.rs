@@ -3,9 +3,9 @@
 use smol_str::{SmolStr, ToSmolStr};
 
 use orrery_cluster::{Command, MemberAction, MessageAction, Topology};
-use orrery_i18n::{Message, Texts, blocks, raft_steps as texts, shells, shorten};
+use orrery_i18n::{Message, Texts, raft_steps as texts, shells, shorten};
 use orrery_terminal::{Run, RunState, ShellAction};
-use orrery_tutorial::runner::CODE_QUERY;
+use orrery_tutorial::runner::own_purpose;
 use orrery_view::story::{ActivityEvent, Fault};
 
 use super::names::component_location;
@@ -20,16 +20,16 @@ pub(crate) fn has_applied_any(run: &Run) -> bool {
     run.results.changed() + run.results.unchanged() > 0
 }
 
-/// Returns whether a tutorial, and not its reader, typed this to learn an exit code.
-pub(crate) fn is_code_query(command: &Command) -> bool {
-    matches!(command, Command::Type { line } if line == CODE_QUERY)
+/// Returns whether a tutorial, and not its reader, typed this for a purpose of its own.
+pub(crate) fn is_tutorials_own(command: &Command) -> bool {
+    matches!(command, Command::Type { line } if own_purpose(line).is_some())
 }
 
 /// Returns the event that says what a command line did.
 pub(crate) fn run_event(run: &Run) -> ActivityEvent {
     let line = brief_line(&run.line);
     match (run.state, run.applied_file()) {
-        _ if run.line == CODE_QUERY => did(blocks::READ_EXIT_CODE),
+        _ if let Some(purpose) = own_purpose(&run.line) => did(purpose),
         (RunState::Waiting, _) => did(shells::waits(&line)),
         (RunState::Discarded, _) => did(shells::discarded(&line)),
         (RunState::Interrupted, _) => did(shells::interrupted(&line)),
@@ -55,7 +55,7 @@ pub(crate) fn run_event(run: &Run) -> ActivityEvent {
 pub(crate) fn command_event(command: &Command, topology: &Topology) -> ActivityEvent {
     let name = |host: &str| SmolStr::from(host);
     match command {
-        _ if is_code_query(command) => did(blocks::READ_EXIT_CODE),
+        Command::Type { line } if let Some(purpose) = own_purpose(line) => did(purpose),
         Command::Type { line } => ActivityEvent::Ran(line.into()),
         Command::Shell(ShellAction::Select(number)) => did(shells::selected(*number)),
         Command::Shell(ShellAction::Close(number)) => did(shells::closed(*number)),

@@ -9,7 +9,7 @@ use orrery_view::flight::StepView;
 use orrery_view::story::{ActivityEvent, Actor, WakeReason};
 use orrery_view::subject::{Location, Subject};
 
-use super::command_events::is_code_query;
+use super::command_events::is_tutorials_own;
 use super::events::{RecordView, describe};
 use super::names::id_from_store_key;
 use super::records::{self, Entry};
@@ -130,7 +130,7 @@ pub(crate) fn latest(session: &Session) -> StepView {
 
 fn is_housekeeping(record: &Record) -> bool {
     matches!(record, Record::Command(command)
-        if matches!(**command, Command::Shell(_)) || is_code_query(command))
+        if matches!(**command, Command::Shell(_)) || is_tutorials_own(command))
 }
 
 /// Returns whether an event is the user's own, or changes what the map shows.

@@ -19,7 +19,7 @@ use orrery_view::story::ActivityEvent;
 use orrery_view::subject::is_system;
 use orrery_view::timebar::{LanesView, Marker, MarkerKind, ReadyPoint, TermBand};
 
-use super::command_events::{command_event, is_code_query, run_event};
+use super::command_events::{command_event, is_tutorials_own, run_event};
 use super::events;
 use super::map::picture::{PictureTracker, is_large};
 use super::names::instant;
@@ -74,7 +74,7 @@ impl History {
                 summary.controller_actions.push(id);
             }
             if let Record::Command(command) = &record.payload
-                && !is_code_query(command)
+                && !is_tutorials_own(command)
             {
                 summary.commands.push(id);
                 if let Command::Type { .. } = **command {
@@ -300,7 +300,7 @@ fn command_kind(command: &Command) -> Option<MarkerKind> {
     match command {
         Command::Write { .. } | Command::Download { .. } | Command::Interrupt => None,
         Command::Shell(_) => None,
-        _ if is_code_query(command) => None,
+        _ if is_tutorials_own(command) => None,
         // A repair is no fault.
         Command::Type { .. }
         | Command::Profile { .. }

@@ -15,7 +15,7 @@ use orrery_images::base_name;
 use orrery_sim::SharedSort;
 use orrery_userland::files::{absolute_path, parent_dir};
 use orrery_userland::glob;
-use orrery_view::tutorial::{Folder, TEXT_BYTES_MAX};
+use orrery_view::tutorial::{Folder, LISTED_MAX, LISTING, TEXT_BYTES_MAX};
 
 use crate::file_uses::head;
 use crate::kind::file_names;
@@ -115,6 +115,8 @@ pub(crate) struct AuthorFiles {
     listed: BTreeSet<String>,
     /// Whether a file that is not listed does not exist.
     is_complete: bool,
+    /// Whether the host could list the files, and has not been asked to.
+    may_list: bool,
     /// The paths of the workstation that stand for other paths than those beside the page.
     links: Vec<(String, String)>,
     /// The answers of the host.
@@ -128,13 +130,14 @@ pub(crate) struct AuthorFiles {
 impl AuthorFiles {
     /// `named` are the paths that the set-up lists, from the page's folder.
     pub(crate) fn new(folder: Option<Folder>, named: &[&str]) -> Self {
-        let Some(Folder { path, listing }) = folder else { return Self::default() };
+        let Some(Folder { path, listing, may_list }) = folder else { return Self::default() };
         let folder = absolute_path("/", &path);
         let is_complete = listing.is_some();
         let mut listed: BTreeSet<String> =
             listing.iter().flatten().map(|it| format!("/{it}")).collect();
         listed.extend(named.iter().map(|it| absolute_path(&folder, it)).filter(|_| !is_complete));
-        Self { folder: Some(folder), listed, is_complete, ..Self::default() }
+        let may_list = may_list && !is_complete;
+        Self { folder: Some(folder), listed, is_complete, may_list, ..Self::default() }
     }
 
     pub(crate) fn folder(&self) -> Option<&str> {
@@ -157,11 +160,23 @@ impl AuthorFiles {
 
     pub(crate) fn supply(&mut self, path: &str, text: Option<String>) {
         let Some(path) = self.wanted.take(&format!("/{path}")) else { return };
+        if path[1..] == *LISTING {
+            self.is_complete = text.is_some();
+            let paths = text.iter().flat_map(|it| it.lines()).take(LISTED_MAX);
+            return self.listed.extend(paths.map(|it| format!("/{it}")));
+        }
         let size = text.as_ref().map_or(0, String::len);
         let fits = size <= TEXT_BYTES_MAX && self.bytes + size <= BYTES_MAX;
         self.has_reached_limit |= !fits;
         self.bytes += if fits { size } else { 0 };
         self.texts.insert(path, text.filter(|_| fits));
+    }
+
+    /// Asks for the listing, if the host has one and has not been asked.
+    fn ask_for_listing(&mut self) {
+        if std::mem::take(&mut self.may_list) {
+            self.wanted.insert(format!("/{LISTING}"));
+        }
     }
 
     /// Returns a file's text if the host has supplied it, and else asks for it.
@@ -263,7 +278,15 @@ impl AuthorFiles {
             if self.folder.is_some() { mentions(command, home, cwd) } else { Vec::new() };
         let mut seen = BTreeSet::new();
         let mut needed = Vec::new();
+        let is_for_cluster = command.split_whitespace().any(|it| matches!(it, "kubectl" | "k"));
         while let Some(mention) = open.pop() {
+            // Only a name with a known ending is tried as a file without the listing.
+            let is_file = file_names(&mention.word).next().is_some() && !mention.word.contains('*');
+            let is_printed = command.starts_with("cat ") && !command.contains("<<");
+            let is_path = mention.word.contains('/') || is_printed && mention.word != "cat";
+            if !is_file && (mention.access != Access::Word || is_path && !is_for_cluster) {
+                self.ask_for_listing();
+            }
             for (path, source) in self.expand(&mention, home) {
                 if seen.len() == COMMAND_FILES_MAX {
                     self.has_reached_limit = true;
@@ -289,6 +312,11 @@ impl AuthorFiles {
         let text = self.read(path);
         if self.is_complete || self.texts.get(path) != Some(&None) {
             return text;
+        }
+        if self.may_list || self.wanted.contains(&format!("/{LISTING}")) {
+            // The listing shows whether the file is elsewhere.
+            self.ask_for_listing();
+            return None;
         }
         let folder = self.folder()?;
         let above = absolute_path(parent_dir(folder), below(path, folder)?);
@@ -338,6 +366,10 @@ impl AuthorFiles {
 
     /// Returns whether a file of the repository creates a namespace; `None` until enough are read.
     pub(crate) fn has_creation_of(&mut self, namespace: &str) -> Option<bool> {
+        self.ask_for_listing();
+        if self.is_waiting() {
+            return None;
+        }
         let folder = self.folder().unwrap_or_default();
         let is_text =
             |path: &&String| [".md", ".yaml", ".yml", ".sh"].iter().any(|it| path.ends_with(it));
@@ -426,7 +458,7 @@ mod tests {
 
     fn repository() -> AuthorFiles {
         let listing = Some(FILES.map(|it| it.0.to_owned()).into());
-        AuthorFiles::new(Some(Folder { path: "labs/one".into(), listing }), &[])
+        AuthorFiles::new(Some(Folder { path: "labs/one".into(), listing, may_list: false }), &[])
     }
 
     fn answer(files: &mut AuthorFiles) {
@@ -465,6 +497,20 @@ mod tests {
         assert_eq!(elsewhere("b.yaml").unwrap(), "/labs/one/pods/old/b.yaml");
         assert_eq!(elsewhere("web.yaml"), None);
         assert_eq!(elsewhere("absent.yaml"), None);
+    }
+
+    #[test]
+    fn the_listing_is_asked_for_only_when_a_command_needs_a_folder() {
+        let folder = Folder { path: "labs/one".into(), listing: None, may_list: true };
+        let mut files = AuthorFiles::new(Some(folder), &[]);
+        files.needed("kubectl apply -f web.yaml && kubectl get pods", [HOME, HOME], &|_, _| None);
+        assert_eq!(files.wanted(), ["labs/one/web.yaml"]);
+        answer(&mut files);
+        files.needed("kubectl apply -f pods/", [HOME, HOME], &|_, _| None);
+        assert_eq!(files.wanted(), [LISTING]);
+        files.supply(LISTING, Some(FILES.map(|it| it.0).join("\n")));
+        files.needed("kubectl apply -f pods/", [HOME, HOME], &|_, _| None);
+        assert_eq!(files.wanted(), ["labs/one/pods/a.yaml"]);
     }
 
     #[test]

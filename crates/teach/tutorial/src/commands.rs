@@ -66,6 +66,24 @@ impl ShellBlock {
         }
     }
 
+    /// Splits a text that has nothing but commands and comments.
+    pub(crate) fn typed(text: &str) -> Self {
+        let lines: Vec<&str> = text.lines().collect();
+        let mut block = Self::default();
+        let mut at = 0;
+        while let Some(line) = lines.get(at).map(|it| it.trim()) {
+            if line.is_empty() || line.starts_with('#') || line == "^C" {
+                at += 1;
+                continue;
+            }
+            let text = complete(line, &lines[at + 1..], false);
+            let command = ShellCommand { text, line: at, ..Default::default() };
+            at += command.text.split('\n').count();
+            block.steps.push(Step { command, shown: String::new() });
+        }
+        block
+    }
+
     /// Returns whether the block has prompts or output.
     pub(crate) fn is_transcript(&self) -> bool {
         let is_output =

@@ -5,12 +5,12 @@
 
 use std::ops::Range;
 
-use crate::Marks;
 use crate::file_uses::{FileUse, plain_path, writes};
 use crate::kind::{GENERATOR, KUBECONFIG, file_names, is_manifest, stated_name};
 use crate::plan::{Page, Part};
-use crate::shown_files::opened_file;
+use crate::shown_files::{only_prints, opened_file};
 use crate::text::{capture, is_listed, patterns};
+use crate::{Marks, prose};
 use orrery_images::base_name;
 
 /// How many files and paths of one section are matched with each other.
@@ -131,6 +131,12 @@ fn given_name(page: &Page, at: usize) -> Option<String> {
     let opened = || {
         let steps = page.steps(at.saturating_sub(1)..at).rev();
         let unshown = steps.filter(|step| step.shown.trim().is_empty());
+        // After another paragraph or a heading, a block is no longer what `cat` has printed.
+        let unshown = unshown.filter(|step| {
+            let is_named = opened_file(&step.command.text)
+                .is_some_and(|it| block.lead.contains(base_name(it)));
+            !only_prints(&step.command.text) || is_named || prose::may_be_output(block)
+        });
         let mut names = unshown.filter_map(|step| opened_file(&step.command.text));
         let before = at.checked_sub(2).and_then(|at| page.file(at));
         let is_mentioned = |name: &str| lead_names(page, at).all(|other| name.ends_with(other));

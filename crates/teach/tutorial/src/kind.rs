@@ -66,6 +66,9 @@ pub fn kind(block: &Block) -> Kind {
     if marks.setup {
         return Kind::Setup;
     }
+    if marks.exec {
+        return Kind::Shell;
+    }
     if marks.file.is_some() || block.title.ends_with(".sh") {
         return Kind::File;
     }

@@ -7,6 +7,7 @@
 //! - `runner::review` judges each result against the page's output (`comparison`). Without a
 //!   reader, it repeats the command or takes one of the `runner::offers`.
 //! - `author_files` lists the files that a command reads, and the host supplies their texts.
+//! - `lab` reads a lab of Killercoda or Katacoda, whose parts the runner takes as pages.
 //! - `prose` has every phrase that is read from a page's sentences.
 //!
 //! Invariant: the runner acts only through commands, so its session replays without it. It reads no
@@ -18,6 +19,7 @@ mod comparison;
 mod file_names;
 mod file_uses;
 mod kind;
+pub mod lab;
 mod marks;
 mod names;
 mod plan;

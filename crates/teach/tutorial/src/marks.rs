@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use orrery_terminal::SHELLS_MAX;
 use orrery_userland::shell::parse_duration;
 
 use crate::prose::WAIT_MAX;
@@ -25,6 +26,14 @@ pub struct Marks {
     pub host: Option<String>,
     /// The endless loops of earlier blocks end before this one.
     pub stop: bool,
+    /// Every line of the block is typed.
+    pub exec: bool,
+    /// Ctrl+C precedes the block.
+    pub interrupt: bool,
+    /// The number of the shell in which the block runs.
+    pub terminal: Option<u8>,
+    /// The block runs only when the reader presses its own button.
+    pub optional: bool,
     /// The words that are not marks.
     pub unknown: Vec<String>,
 }
@@ -41,6 +50,9 @@ impl Marks {
                 "separate" => marks.separate = true,
                 "setup" => marks.setup = true,
                 "stop" => marks.stop = true,
+                "exec" => marks.exec = true,
+                "interrupt" => marks.interrupt = true,
+                "optional" => marks.optional = true,
                 _ if marks.set(word).is_some() => {}
                 _ => marks.unknown.push(word.to_owned()),
             }
@@ -55,6 +67,9 @@ impl Marks {
         match name {
             "file" => self.file = Some(value.to_owned()),
             "on" => self.host = Some(value.to_owned()),
+            "terminal" => {
+                self.terminal = Some(value.parse().ok().filter(|it| (1..=SHELLS_MAX).contains(it))?)
+            }
             "wait" => self.wait = Some(parse_duration(value).filter(|it| *it <= WAIT_MAX)?),
             _ => return None,
         }

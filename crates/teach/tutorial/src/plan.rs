@@ -87,7 +87,10 @@ impl Part {
             Kind::Setup => Self::Setup,
             Kind::File => Self::File(File::new(clean(&block.text))),
             Kind::Shell => {
-                let shell = ShellBlock::parse(&clean(&block.text));
+                let text = clean(&block.text);
+                let is_typed = Marks::parse(&block.marks).exec && !text.trim().starts_with("$ ");
+                let shell =
+                    if is_typed { ShellBlock::typed(&text) } else { ShellBlock::parse(&text) };
                 let uses = shell.steps.iter().flat_map(|step| uses(&step.command.text)).collect();
                 Self::Shell(shell, uses)
             }

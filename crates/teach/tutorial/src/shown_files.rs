@@ -21,7 +21,7 @@ pub(crate) fn opened_file(command: &str) -> Option<&str> {
     capture(&OPENS, command).map(plain_path)
 }
 
-fn only_prints(command: &str) -> bool {
+pub(crate) fn only_prints(command: &str) -> bool {
     command.trim_start_matches("sudo ").starts_with("cat ") && !command.contains('>')
 }
 

@@ -6,6 +6,7 @@ crate::texts! {
     DONE = "Done", "완료";
     APPLIED = "Applied", "적용됨";
     SAVED = "Saved", "저장됨";
+    NOT_SAVED = "Not saved", "저장하지 않음";
     STOPPED = "Stopped", "중지됨";
     FAILED = "Failed", "실패";
     NOT_SIMULATED = "Not simulated", "시뮬레이션 미지원";
@@ -43,6 +44,19 @@ crate::texts! {
     only_saved(object: &str) =
         "The cluster has {object}, which no manifest of this page defined. Apply would change it.",
         "클러스터에 이미 있는 {object}{은} 이 문서의 매니페스트로 만든 것이 아닙니다. 적용하면 그 내용이 바뀝니다.";
+    would_overwrite(name: &str) =
+        "{name} exists already, and the page does not say that this block replaces it.",
+        "{name} 파일이 이미 있고, 이 블록으로 바꾸라는 말이 문서에 없습니다.";
+    overwrite(name: &str) = "Overwrite {name}", "{name} 덮어쓰기";
+    from_top(name: &str) = "The path {name} starts at the top of the repository.",
+        "{name}{은} 저장소 최상위를 기준으로 한 경로입니다.";
+    GO_TO_TOP = "Work at the top", "최상위에서 작업";
+    WORKS_AT_TOP = "The working directory now stands for the top of the repository.",
+        "이제 작업 디렉터리가 저장소의 최상위에 해당합니다.";
+    changed_lines(file: &str, lines: &str) = "Orrery changed {file}:\n{lines}",
+        "{file}에서 고친 부분:\n{lines}";
+    WAITS_FOR_STATE = "The cluster is not yet as the page shows it, so Orrery waits and asks again.",
+        "클러스터가 아직 문서의 상태가 아니어서 기다렸다가 다시 조회합니다.";
     file_elsewhere(name: &str, path: &str) =
         "The working directory has no {name}. The repository has {path}.",
         "작업 디렉터리에 {name}{이} 없습니다. 저장소에는 {path}{이} 있습니다.";

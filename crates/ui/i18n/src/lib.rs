@@ -28,6 +28,7 @@ pub mod embed;
 pub mod exam;
 pub mod focus;
 pub mod inspector;
+pub mod lab;
 pub mod layout;
 pub mod manifests;
 pub mod manual;

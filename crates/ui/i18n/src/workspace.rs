@@ -5,6 +5,7 @@ crate::texts! {
     NEW_CLUSTER_TITLE = "New cluster", "새 클러스터";
     NEW_CLUSTER_NOTE = "Your current cluster is kept. Your browser’s Back button returns to it.",
         "현재 클러스터는 보관됩니다. 브라우저의 뒤로 가기로 돌아올 수 있습니다.";
+    PRESETS = "Open the cluster of a course", "강의 환경으로 열기";
     NEW_CLUSTER_CREATE = "Create", "만들기";
     WORKER_SIZE = "Worker size", "워커 크기";
     ZONES = "Zones", "가용 영역";

@@ -94,6 +94,20 @@ pub enum Provisioning {
     Manual,
 }
 
+/// The clusters that courses and labs are written for: the name in a script, and the one shown.
+pub const PRESETS: [(&str, &str); 4] = [
+    ("killercoda-1", "Killercoda ×1"),
+    ("killercoda-2", "Killercoda ×2"),
+    ("docker-desktop", "Docker Desktop"),
+    ("m-k8s", "m-k8s"),
+];
+
+/// Returns the script of the preset that a link's fragment `cluster=NAME` names.
+pub fn preset_script(fragment: &str) -> Option<String> {
+    let name = fragment.trim_start_matches('#').strip_prefix("cluster=")?;
+    PRESETS.iter().any(|it| it.0 == name).then(|| format!("cluster {name}\n"))
+}
+
 impl NewCluster {
     pub const RUNTIMES: [&str; 3] = ["containerd", "cri-o", "docker"];
     /// Maximum number of workers: the documented limit of Kubernetes.

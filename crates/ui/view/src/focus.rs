@@ -104,7 +104,8 @@ impl Part {
         self == other || self == Self::Probes && Self::PROBE_KINDS.contains(&other)
     }
 
-    fn named(name: &str) -> Option<Self> {
+    /// Returns the part that a lesson or a link calls by this name.
+    pub fn named(name: &str) -> Option<Self> {
         Some(Self::ALL[PARTS.iter().position(|it| *it == name)?])
     }
 }

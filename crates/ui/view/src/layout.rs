@@ -4,6 +4,8 @@ use crate::player::{Phase, PlayerView};
 
 /// The default width of the left column.
 pub const LEFT_WIDTH: f64 = 400.0;
+/// Its default width while it has a tutorial, whose blocks then hold 80 columns.
+pub const READING_WIDTH: f64 = 660.0;
 /// The height of the closed terminal, which is its prompt line.
 pub const PROMPT_HEIGHT: f64 = 32.0;
 /// The default height of the open terminal.

@@ -17,6 +17,8 @@ pub const TEXT_BYTES_MAX: usize = 1 << 20;
 const PAGE_BYTES_MAX: usize = 8 << 20;
 /// Maximum number of paths in the listing of the author's files.
 pub const LISTED_MAX: usize = 50_000;
+/// The path under which the listing is wanted and supplied, with one path on each line.
+pub const LISTING: &str = "*";
 
 /// A code block, as its author wrote it.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
@@ -64,8 +66,10 @@ impl TutorialPage {
 pub struct Folder {
     /// The page's own folder, which is empty at the top.
     pub path: String,
-    /// The path of every file, if the host can list them.
+    /// The path of every file, if the host has listed them.
     pub listing: Option<Vec<String>>,
+    /// Whether the host can supply [`LISTING`].
+    pub may_list: bool,
 }
 
 /// A Markdown page that the playground shows beside the cluster.
@@ -95,7 +99,9 @@ impl Source {
         let is_page = match parts[..] {
             ["github.com", _, _] | ["github.com", _, _, "tree", ..] => true,
             ["kubernetes.io", "docs", ..] | ["kubernetes.io", _, "docs", ..] => true,
-            _ => [".md", ".mdx", ".markdown"].iter().any(|suffix| path.ends_with(suffix)),
+            _ => [".md", ".mdx", ".markdown", "/index.json"]
+                .iter()
+                .any(|suffix| path.ends_with(suffix)),
         };
         let source = Self { address: address.to_owned(), ..Self::default() };
         (is_page && !address.contains(char::is_whitespace)).then_some(source)
@@ -119,6 +125,7 @@ impl Source {
 pub enum TutorialAction {
     /// Shows a page, or its changed blocks.
     Page(TutorialPage),
+    Lab(LabAction),
     /// Runs a block, with `text` if the reader has edited it.
     Run {
         block: usize,
@@ -169,6 +176,19 @@ pub enum TutorialAction {
     Rewind(usize),
     /// Starts over from the set-up.
     Reset,
+}
+
+/// What the reader does with a lab.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub enum LabAction {
+    /// Reads the lab in this folder of its repository, and shows it.
+    Open { folder: String, source: Source },
+    /// Shows the part with this index.
+    Show(usize),
+    /// Runs the check of the part shown.
+    Check,
+    /// Runs its set-up again, and goes on past what has failed.
+    Skip,
 }
 
 /// How far a block has come.
@@ -239,6 +259,8 @@ pub enum TutorialChange {
     Block(Box<BlockView>),
     /// The earlier views are void, after a page arrived or a reset. Every block's view follows.
     Cleared,
+    /// The lab and its part shown, as the JSON that `web/reader/lab.js` describes.
+    Lab(String),
     /// The set-up is invalid or has failed.
     Error(Bilingual),
     /// A command waits for these files of the author.

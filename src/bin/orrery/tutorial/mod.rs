@@ -1,8 +1,10 @@
-//! `orrery tutorial check`: runs the code blocks of Markdown files as a reader's page does.
+//! `orrery tutorial check`: runs the code blocks of Markdown files as a reader's page does, and
+//! plays labs.
 //!
 //! Invariant: a block passes only if it ran, and a file only if it has such a block.
 
 mod dialects;
+mod lab;
 mod markdown;
 mod report;
 mod setup;
@@ -25,7 +27,7 @@ use supplies::Download;
 /// Run the code blocks of tutorials, and name each one that fails or is not simulated
 #[derive(Args)]
 pub(crate) struct Flags {
-    /// Markdown files
+    /// Markdown files, or the folders of labs that have an index.json
     #[arg(value_name = "FILE", required = true)]
     pages: Vec<PathBuf>,
     /// A script that sets up the cluster, as data-setup does in a page
@@ -93,13 +95,18 @@ struct Cluster {
 
 impl Check<'_> {
     fn file(&mut self, path: &Path) -> CommandResult {
+        if let Some(index) = lab::index_at(path) {
+            return lab::check(&index, self.flags);
+        }
         let document = markdown::read(&read_text(path)?);
         let id = path.display().to_string();
         validate(&id, &document)?;
         let around = AuthorFiles::around(path, LISTED_MAX);
-        let files = around
-            .as_ref()
-            .map(|it| Folder { path: it.folder.clone(), listing: Some(it.paths.clone()) });
+        let files = around.as_ref().map(|it| Folder {
+            path: it.folder.clone(),
+            listing: Some(it.paths.clone()),
+            may_list: false,
+        });
         let blocks = document.blocks.clone();
         let page = TutorialPage { id, setup: self.setup.clone(), blocks, files, source: None };
         page.excess().map_or(Ok(()), |limit| Err(format!("{}: {limit}", page.id)))?;
@@ -188,7 +195,8 @@ fn is_runnable(block: &Block) -> bool {
 fn validate(file: &str, document: &Document) -> Result<(), String> {
     for (block, line) in document.blocks.iter().zip(&document.lines) {
         if let Some(mark) = Marks::parse(&block.marks).unknown.first() {
-            let known = "skip, fails, separate, setup, stop, file=NAME, on=NODE and wait=DURATION (at most 10m)";
+            let known = "skip, fails, separate, setup, stop, exec, interrupt, optional, file=NAME, \
+                         on=NODE, terminal=NUMBER and wait=DURATION (at most 10m)";
             return Err(format!("{file}:{line}: unknown mark {mark:?}; the marks are {known}"));
         }
     }

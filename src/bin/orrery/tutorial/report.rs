@@ -73,6 +73,9 @@ impl Report<'_> {
         let mut left_out = Vec::new();
         for (at, (block, line)) in document.blocks.iter().zip(&document.lines).enumerate() {
             let marks = Marks::parse(&block.marks);
+            if marks.optional {
+                continue;
+            }
             if is_runnable(block) || (marks.fails && !marks.skip) {
                 let result = results.iter().find(|result| result.block == at);
                 let manifest = (kind(block) == Kind::File).then_some(block.text.as_str());
@@ -190,6 +193,7 @@ impl Report<'_> {
         let (class, verdict) = match command.outcome {
             Outcome::Done => (Class::Note, "ok"),
             Outcome::Stopped => (Class::Note, "stopped"),
+            Outcome::NotSaved => (Class::Note, "not saved, because another file has its name"),
             Outcome::Failed(_) if should_fail => (Class::Note, "failed as marked"),
             Outcome::Failed(_) => (Class::Cause, exit_code.as_str()),
             Outcome::Contradicted => (Class::Cause, "the output contradicts the page"),

@@ -17,7 +17,7 @@ use super::act::{Act, Action, Named};
 use super::census::{named, stored, workload_of};
 use super::thread::{Query, Root, Thread};
 use super::{Narrator, Reading, ThreadKey};
-use crate::command_events::{brief_line, command_event, is_code_query};
+use crate::command_events::{brief_line, command_event, is_tutorials_own};
 use crate::events::writing_actor;
 use crate::inspector::shells::shell_behind;
 use crate::names::{address_location, object_id};
@@ -38,7 +38,7 @@ impl Narrator {
             | Command::Interrupt
             | Command::Profile { .. }
             | Command::Shell(_) => return,
-            _ if is_code_query(command) => return,
+            _ if is_tutorials_own(command) => return,
             Command::Type { line } => Root::Line(program_of(line)),
             _ => Root::Command(command_event(command, it.topology())),
         };

@@ -6,6 +6,7 @@ use orrery_player::Player;
 use orrery_protocol::host::{Change, Notice};
 use orrery_protocol::worker::Handover;
 use orrery_ui_model::intent::Intent;
+use orrery_view::document::preset_script;
 use orrery_view::document::{NewCluster, OpenError};
 use orrery_view::picture::{self, Picture};
 use orrery_view::player::PlayerAction;
@@ -80,6 +81,7 @@ impl Presenter {
 
     pub(super) fn open(&mut self, text: String) {
         let text = Source::of_link(&text).map_or(text, |source| source.script());
+        let text = preset_script(&text).unwrap_or(text);
         self.documents.open(text, self.seed(), &mut self.out);
     }
 
@@ -251,7 +253,7 @@ impl Presenter {
             self.out.push(Change::Seed(self.seed()));
         }
         if !tutorial.is_setting_up() {
-            tutorial.play_blocks(playhead!(self));
+            tutorial.play_lab(playhead!(self));
             self.derived.deferred.append(&mut tutorial.take_deferred());
             self.refresh.request(Refresh::Due);
         }

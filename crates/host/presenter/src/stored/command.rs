@@ -5,7 +5,7 @@ use std::sync::Arc;
 use orrery_cluster::{BranchId, Command, Component, PayloadSummary, Record, Session};
 use orrery_sim::{RecordId, VecMap};
 use orrery_terminal::{Run, RunState};
-use orrery_tutorial::runner::CODE_QUERY;
+use orrery_tutorial::runner::own_purpose;
 use orrery_view::stored::{CommandEffects, Effect, Gate, Query, Refusal};
 use orrery_view::subject::ObjectId;
 
@@ -34,7 +34,7 @@ pub(super) struct CommandReader {
 /// another such command has followed it.
 fn last_line(session: &Session) -> Option<(&Run, usize)> {
     let mut runs = session.cluster().terminal().runs().newest_first();
-    let run = runs.find(|run| run.start.is_some() && run.line != CODE_QUERY)?;
+    let run = runs.find(|run| run.start.is_some() && own_purpose(&run.line).is_none())?;
     let Record::Command(line) = &session.timeline().get(run.entered)?.payload else { return None };
     let number = session.done().iter().rposition(|issued| Arc::ptr_eq(&issued.command, line))?;
     let is_current = session.done()[number..].iter().all(|issued| {

@@ -83,6 +83,7 @@ impl Tutorial {
         if session.is_seeking() || is_valid && !cx.is_full_update() {
             return;
         }
+        self.emit_lab(session, out);
         let mut views = self.runner.views(session);
         // The playground opens a tutorial's session without its page.
         if views.is_empty() {

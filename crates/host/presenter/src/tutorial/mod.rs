@@ -1,6 +1,7 @@
 //! Connects a tutorial's runner: the reader's actions, the set-up, and its share of each frame.
 
 mod blocks;
+mod lab;
 mod pods;
 
 use orrery_cluster::{Command, Config, Session};
@@ -8,11 +9,12 @@ use orrery_i18n::blocks as texts;
 use orrery_i18n::in_both;
 use orrery_protocol::host::{Change, Slice};
 use orrery_sim::Duration;
+use orrery_tutorial::lab::Loader;
 use orrery_tutorial::runner::{Runner, Setup, SetupError, setup_of};
 use orrery_ui_model::intent::Intent;
 use orrery_ui_model::shells::ShellInput;
 use orrery_view::Bilingual;
-use orrery_view::tutorial::{TutorialAction, TutorialChange, TutorialPage};
+use orrery_view::tutorial::{Source, TutorialAction, TutorialChange, TutorialPage};
 
 use super::context::Refresh;
 use super::downloads::Consent;
@@ -42,7 +44,10 @@ pub(crate) struct Tutorial {
     deferred: Vec<Intent>,
     /// The files that the page has been asked for, and has not supplied.
     requested: Vec<String>,
+    /// The lab whose files are being read.
+    loading: Option<(Loader, Source)>,
     shown: blocks::Shown,
+    sent_lab: Option<lab::Sent>,
     pods: pods::Creations,
 }
 
@@ -82,6 +87,7 @@ impl Tutorial {
     /// Asks the page for the files that commands have come to wait for.
     pub(crate) fn request_files(&mut self, out: &mut Vec<Change>) {
         let mut wanted = self.runner.wanted_files();
+        wanted.extend(self.loading.iter().flat_map(|(loader, _)| loader.wanted()));
         wanted.retain(|path| !self.requested.contains(path));
         if !wanted.is_empty() {
             self.requested.extend(wanted.clone());
@@ -124,6 +130,7 @@ impl Tutorial {
         self.shown.invalidate();
         match action {
             TutorialAction::Page(page) => return self.show_page(page, playhead),
+            TutorialAction::Lab(action) => return self.act_in_lab(action, playhead),
             TutorialAction::Reset => {
                 self.clear_blocks(playhead.out);
                 return self.start_setup(playhead);
@@ -154,6 +161,10 @@ impl Tutorial {
             TutorialAction::Fill { blank, value } => self.runner.fill(blank, value),
             TutorialAction::Supply { path, text } => {
                 self.requested.retain(|it| *it != path);
+                if let Some((loader, _)) = &mut self.loading {
+                    loader.supply(&path, text);
+                    return self.load_lab(playhead);
+                }
                 self.runner.supply(&path, text);
                 self.runner.wake();
             }
@@ -178,6 +189,7 @@ impl Tutorial {
     }
 
     fn show_page(&mut self, page: TutorialPage, playhead: Playhead<'_>) -> Option<Session> {
+        self.loading = None;
         self.page_setup = setup_of(&page);
         self.runner.show(page);
         self.runner.review(playhead.session);
@@ -193,6 +205,7 @@ impl Tutorial {
 
     fn clear_blocks(&mut self, out: &mut Vec<Change>) {
         self.shown = blocks::Shown::default();
+        self.sent_lab = None;
         out.push(Change::Tutorial(TutorialChange::Cleared));
     }
 

@@ -39,6 +39,8 @@ pub enum Outcome {
     Incomplete,
     /// It succeeded, but the page shows another status.
     Contradicted,
+    /// Its file's name is only a guess, and another file has that name.
+    NotSaved,
 }
 
 /// What a step is to its block.
@@ -217,7 +219,9 @@ impl Entry {
         let results = self.terminal_run(session).map(|run| &*run.results);
         let has_failure = results.is_some_and(|it| !it.failures().is_empty());
         let outcome = match outcome {
-            Some(_) if results.is_some_and(unsimulated::met_limit) => Some(Outcome::NotSimulated),
+            Some(_) if results.and_then(unsimulated::limit).is_some() => {
+                Some(Outcome::NotSimulated)
+            }
             // A background command gives no exit code.
             Some(Outcome::Done) if self.text.ends_with('&') && has_failure => {
                 Some(Outcome::Failed(1))

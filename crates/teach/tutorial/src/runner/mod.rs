@@ -3,7 +3,8 @@
 //! A press of Run queues a job of `steps`. In its `turns`, the runner waits for `settling`, offers
 //! the reader's `own_values`, picks one of the `shells` and types. Each step leaves an `entry`,
 //! which gets a `review` and, after a failure, `offers`. From the entries, `views` describes the
-//! blocks, and `saved` stores them with the session. `supplies` brings the author's files.
+//! blocks, and `saved` stores them with the session. `supplies` brings the author's files,
+//! and `lab` runs the scripts of a lab.
 //!
 //! Invariant: the runner acts only through commands, so its session replays without it.
 //!
@@ -14,6 +15,7 @@ mod blanks;
 mod checker;
 mod entry;
 mod excerpts;
+mod lab;
 mod lines;
 mod offers;
 mod outline;
@@ -36,21 +38,30 @@ use std::collections::{BTreeMap, VecDeque};
 use std::time::Duration;
 
 use orrery_cluster::{Command, Session, Time};
+use orrery_i18n::{Texts, blocks as texts};
 use orrery_terminal::Run;
 use orrery_view::tutorial::{Source, TutorialPage};
 
 use crate::author_files::AuthorFiles;
 use crate::{Plan, plan, prose};
 use entry::{Entry, Role};
+use lab::LabRun;
 use outline::Outline;
 use steps::{Place, Step};
 use turns::{Job, Question};
 
-pub use checker::{BlockReport, Checker, CommandReport, Supplies};
+pub use checker::{BlockReport, Checker, CommandReport, PartReport, Shortfall, Supplies};
 pub use entry::{CODE_QUERY, OUTPUT_MAX, Outcome};
+pub use lab::{CheckState, LabView, Notice, Report};
 pub use offers::Offer;
 pub use remedy::Remedy;
 pub use setup::{Setup, SetupError, setup_of};
+pub use unsimulated::Refusal;
+
+/// Returns what a line did, if the runner has typed it for itself and not for the reader.
+pub fn own_purpose(line: &str) -> Option<Texts> {
+    if line == CODE_QUERY { Some(texts::READ_EXIT_CODE) } else { lab::purpose_of(line) }
+}
 
 /// The blocks of the page shown, and what those of all pages have done.
 #[derive(Default)]
@@ -80,6 +91,8 @@ pub struct Runner {
     jobs: VecDeque<Job>,
     next_turn: Option<Time>,
     is_hurrying: bool,
+    /// The lab of which the page is a part.
+    lab: Option<LabRun>,
 }
 
 impl Runner {
@@ -90,6 +103,8 @@ impl Runner {
         self.entries.clear();
         self.lists_differences = false;
         self.cancel();
+        self.lab.iter_mut().for_each(LabRun::start_over);
+        self.show_part(0);
     }
 
     pub fn setup(&self) -> &str {
@@ -105,9 +120,14 @@ impl Runner {
     }
 
     /// Takes another page, or another version of the page.
-    pub fn show(&mut self, mut page: TutorialPage) {
+    pub fn show(&mut self, page: TutorialPage) {
+        self.lab = None;
+        self.show_page(page, false);
+    }
+
+    fn show_page(&mut self, mut page: TutorialPage, is_lab: bool) {
         self.plans = plan(&page.blocks);
-        self.outlines = Outline::of_all(&page.blocks, &self.plans);
+        self.outlines = Outline::of_all(&page.blocks, &self.plans, is_lab);
         self.keys = saved::keys(&page);
         self.repeat_time = Duration::ZERO;
         let setup = setup_of(&page);
@@ -129,19 +149,28 @@ impl Runner {
     /// Drops the commands that have not started, as a move in time must.
     pub fn cancel(&mut self) {
         self.jobs.clear();
+        self.lab.iter_mut().for_each(LabRun::cancel);
         self.next_turn = None;
         self.is_hurrying = false;
     }
 
-    /// Returns whether a block has commands to run, and needs no answer first.
+    /// Returns whether a block or a lab has commands to run, and needs no answer first.
     pub fn has_work(&self) -> bool {
         self.jobs.front().is_some_and(|job| job.question.is_none())
+            || self.lab.as_ref().is_some_and(LabRun::has_work)
     }
 
     /// Returns the blocks that have a button.
     fn runnable(&self) -> Vec<usize> {
         let has_button = |at: &usize| !matches!(self.plans[*at], Plan::None | Plan::Setup);
         (0..self.plans.len()).filter(has_button).collect()
+    }
+
+    /// Returns the blocks that have a button, and that the reader is expected to run.
+    fn expected(&self) -> Vec<usize> {
+        let mut blocks = self.runnable();
+        blocks.retain(|at| !self.outlines[*at].marks.optional);
+        blocks
     }
 
     fn block_of(&self, key: u64) -> Option<usize> {
@@ -184,7 +213,7 @@ impl Runner {
 
     /// Returns the blocks between this one and the last one before it that has run.
     fn skipped_before(&self, block: usize, session: &Session) -> Vec<usize> {
-        let mut earlier = self.runnable();
+        let mut earlier = self.expected();
         earlier.retain(|at| *at < block);
         let has_run =
             |at: &usize| self.job_of(*at).is_some() || !self.entries_of(*at, session).is_empty();
@@ -208,7 +237,11 @@ impl Runner {
             return;
         }
         self.stop(block, session);
-        let is_ahead = self.entries_of(block, session).is_empty()
+        self.prepare_lab(session);
+        // The blocks of a lab are choices, such as a hint beside a solution.
+        let is_in_sequence = self.lab.is_none() && !self.outlines[block].marks.optional;
+        let is_ahead = is_in_sequence
+            && self.entries_of(block, session).is_empty()
             && !self.skipped_before(block, session).is_empty();
         self.enqueue(block, text, applies, false);
         if let Some(at) = self.job_of(block).filter(|_| is_ahead) {
@@ -219,6 +252,7 @@ impl Runner {
     /// Queues the blocks after the last one that has run, to run without the reader.
     pub fn run_all(&mut self, session: &Session) {
         self.lists_differences = true;
+        self.prepare_lab(session);
         self.jobs.retain(|job| job.question.is_none());
         for block in self.skipped_before(self.plans.len(), session) {
             self.enqueue(block, None, None, true);
@@ -279,7 +313,10 @@ impl Runner {
         if is_unattended {
             job.pause = marks.wait.unwrap_or_else(|| prose::wait_before(source));
         }
-        job.adapts = is_unattended.then_some(true);
+        job.interrupts = marks.interrupt;
+        job.terminal = marks.terminal;
+        // A lab was written for this cluster's names.
+        job.adapts = if self.lab.is_some() { Some(false) } else { is_unattended.then_some(true) };
         self.jobs.push_back(job);
     }
 

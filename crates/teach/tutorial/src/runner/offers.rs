@@ -9,9 +9,10 @@ use orrery_repair::{Checker, Live, Offline, Server, Severity, TextFinding, Verdi
 use orrery_rules::near_miss::is_slip;
 use orrery_terminal::HOST_TOOLS;
 use orrery_terminal::results::{Cause, Results};
+use orrery_userland::files::absolute_path;
 use orrery_view::Bilingual;
 
-use super::entry::{Entry, Role};
+use super::entry::{Entry, Outcome, Role};
 use super::steps::{Place, Step, on_machine};
 use super::supplies;
 use super::{Plan, Remedy, Runner, lines, setup};
@@ -52,10 +53,14 @@ pub(super) enum Action {
     On(String),
     /// Runs the command again, with the file of its remedy.
     Again,
+    /// Saves the block's file, although another has its name.
+    Overwrite,
     /// Writes a file, and runs the command again.
     Rewrite {
         name: String,
         text: String,
+        /// The lines that go and come.
+        changes: String,
     },
 }
 
@@ -110,6 +115,23 @@ impl Server for AnyKind {
     }
 }
 
+/// Returns the lines between the first and the last that a repair changes, after `-` and `+`.
+fn changed_lines(old: &str, new: &str) -> String {
+    const SHOWN_MAX: usize = 8;
+    let old: Vec<&str> = old.lines().collect();
+    let new: Vec<&str> = new.lines().collect();
+    let start = old.iter().zip(&new).take_while(|(a, b)| a == b).count();
+    let ends = old[start..].iter().rev().zip(new[start..].iter().rev());
+    let end = ends.take_while(|(a, b)| a == b).count();
+    let mut shown = Vec::new();
+    for (sign, lines) in [('-', &old), ('+', &new)] {
+        let changed = &lines[start..lines.len() - end];
+        shown.extend(changed.iter().take(SHOWN_MAX).map(|line| format!("{sign} {line}")));
+        shown.extend((changed.len() > SHOWN_MAX).then(|| format!("{sign} …")));
+    }
+    shown.join("\n")
+}
+
 /// Returns the editor's sentence and fix for the first error in a file.
 fn repair(entry: &Entry, mention: &Mention, name: String, text: &str) -> Option<Offer> {
     let findings = Checker::default().check(text, &mut AnyKind);
@@ -117,6 +139,7 @@ fn repair(entry: &Entry, mention: &Mention, name: String, text: &str) -> Option<
     let fixes = finding.fixes.iter().filter(|fix| fix.fields.is_empty());
     let (label, fixed) =
         fixes.filter_map(|fix| Some((fix.label.clone(), fix.apply(text, &[])?))).next().unzip();
+    let fixed: String = fixed.unwrap_or_default();
     let sentence = |at: usize| {
         let whole =
             texts::refused(&mention.word, finding.at.span.from.line, &finding.sentence()[at]);
@@ -127,7 +150,7 @@ fn repair(entry: &Entry, mention: &Mention, name: String, text: &str) -> Option<
         is_assumption: false,
         label: label.map(|it| it.map(|text| text.replace('`', ""))),
         command: entry.at.index,
-        action: Action::Rewrite { name, text: fixed.unwrap_or_default() },
+        action: Action::Rewrite { name, changes: changed_lines(text, &fixed), text: fixed },
         remedy: None,
         role: None,
     })
@@ -174,6 +197,11 @@ impl Runner {
     pub(super) fn offers_of(&self, entry: &Entry, session: &Session) -> Vec<Offer> {
         let mut all = entry.past_review(session).map(|it| it.offers.clone()).unwrap_or_default();
         all.extend(self.machine(entry, session));
+        if entry.past_end(session).is_some_and(|it| it.reading.outcome == Some(Outcome::NotSaved)) {
+            let (text, label) =
+                (texts::would_overwrite(&entry.file), texts::overwrite(&entry.file));
+            all.push(Offer::new(entry, text, label, Action::Overwrite));
+        }
         let hints = entry.terminal_run(session).map(|run| hints::of_run(session.cluster(), run));
         all.extend(hints.into_iter().flatten().map(|hint| Offer::of_hint(entry, hint)));
         let is_serving = entry.shell(session).is_some_and(|it| it.is_serving());
@@ -224,10 +252,13 @@ impl Runner {
                 |it: &Mention| it.access == Access::Files && !entry.text.contains("--from-file");
             for mention in mentions(&entry.text, home, cwd) {
                 let name = format!("{prefix}{}", mention.path);
-                let is_refused = results
-                    .failures()
-                    .iter()
-                    .any(|it| !matches!(it.cause, Cause::UnknownKind { .. }));
+                // An unknown kind that is built in has a version that was removed.
+                let is_refused = results.failures().iter().any(|it| match &it.cause {
+                    Cause::UnknownKind { kind, .. } => {
+                        Resource::named(&kind.to_lowercase()).is_some()
+                    }
+                    _ => true,
+                });
                 all.extend(match session.cluster().terminal().file(&name) {
                     Some(text) if is_manifest(&mention) && is_refused => {
                         repair(entry, &mention, name, text)
@@ -260,7 +291,7 @@ impl Runner {
         let label = texts::USE_DEFAULT_NAMESPACE.into();
         let offer =
             Offer::new(entry, texts::unset_variable(name), label, Action::First(line.clone()));
-        (is_name && !self.any_command(&sets_it))
+        (is_name && self.lab.is_none() && !self.any_command(&sets_it))
             .then_some(Offer { remedy: Some(Remedy::Command(line)), ..offer })
     }
 
@@ -304,6 +335,15 @@ impl Runner {
                     || !it.contains("cat ") && opened_file(it) == Some(word)
             });
         if let Some(source) = self.files.elsewhere(mention, home) {
+            if !is_made_here && absolute_path("/", word) == source && !word.starts_with('/') {
+                let label = texts::GO_TO_TOP.into();
+                let offer = Offer::new(entry, texts::from_top(word), label, Action::Again);
+                let path = mention.path.strip_suffix(&source).unwrap_or(home).to_owned();
+                return Some(Offer {
+                    remedy: Some(Remedy::File { path, source: "/".into() }),
+                    ..offer
+                });
+            }
             let path = source.trim_start_matches('/');
             let offer = Offer::new(
                 entry,
@@ -399,8 +439,9 @@ impl Runner {
                 step.remedies.extend(offer.remedy.is_none().then(|| Remedy::Host(host.clone())));
                 on_machine(&host, vec![step])
             }
-            Action::Again => vec![step],
-            Action::Rewrite { name, text } => {
+            Action::Again | Action::Overwrite => vec![step],
+            Action::Rewrite { name, text, changes } => {
+                step.remedies.push(Remedy::Repair { name: base_name(&name).to_owned(), changes });
                 vec![
                     Step { role: Role::Helper, ..Step::on_host(Command::Write { name, text }) },
                     step,
@@ -420,6 +461,10 @@ impl Runner {
         let failed: Vec<Entry> = failed.cloned().collect();
         let has_failed = failed.first().is_some_and(|it| it.at.index == offer.command);
         match &offer.action {
+            Action::Overwrite => {
+                self.enqueue(block, None, None, false);
+                return self.jobs.back_mut().into_iter().for_each(|job| job.may_overwrite = true);
+            }
             Action::Beside(line) => return self.add_line(block, line),
             Action::Show(line) => return self.replace_running(block, line, session),
             Action::First(line) | Action::Instead(line) if !has_failed => {
@@ -436,6 +481,9 @@ impl Runner {
             let place = if entry.is_in_container { Place::Container } else { Place::Host };
             let step =
                 Step { line: entry.line, index: entry.index, place, ..Step::typed(&entry.text) };
+            // A file may need several repairs, and each stays in view.
+            let repairs = entry.remedies.iter().filter(|it| matches!(it, Remedy::Repair { .. }));
+            let step = Step { remedies: repairs.cloned().collect(), ..step };
             let is_same_kind = matches!(offer.action, Action::On(_));
             steps.extend(if steps.is_empty() || is_same_kind {
                 self.steps_of(offer, step)

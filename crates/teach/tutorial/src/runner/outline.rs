@@ -4,10 +4,13 @@ use std::collections::BTreeSet;
 
 use orrery_api::{Key, Resource};
 use orrery_cluster::Cluster;
+use orrery_images::base_name;
 use orrery_view::tutorial::Block;
 
 use super::blanks::{blanks, current_namespace, unset_variables};
 use super::steps::{Place, first_places};
+use crate::kind::stated_name;
+use crate::shown_files::{only_prints, opened_file};
 use crate::{Marks, Plan, ShellCommand};
 
 pub(super) struct Outline {
@@ -16,6 +19,8 @@ pub(super) struct Outline {
     pub place: Place,
     /// The blanks of each command.
     pub blanks: Vec<Vec<String>>,
+    /// Whether it is a file that neither it nor the text before it names.
+    pub is_name_guessed: bool,
     /// The objects of a manifest that no earlier manifest defines.
     new_objects: Vec<(Resource, Key)>,
 }
@@ -42,8 +47,18 @@ fn defined_by(plan: &Plan) -> Vec<(Resource, Key)> {
     bodies.flat_map(objects_of).collect()
 }
 
+fn is_name_guessed(at: usize, blocks: &[Block], plans: &[Plan]) -> bool {
+    let Plan::File { name, .. } = &plans[at] else { return false };
+    let block = &blocks[at];
+    let mut commands_above = plans[..at].last().into_iter().flat_map(Plan::commands);
+    Marks::parse(&block.marks).file.is_none()
+        && stated_name(block, &block.text).is_none()
+        && !block.lead.contains(base_name(name))
+        && !commands_above.any(|it| opened_file(&it.text) == Some(name) && !only_prints(&it.text))
+}
+
 impl Outline {
-    pub(super) fn of_all(blocks: &[Block], plans: &[Plan]) -> Vec<Self> {
+    pub(super) fn of_all(blocks: &[Block], plans: &[Plan], is_lab: bool) -> Vec<Self> {
         let mut defined: BTreeSet<(&str, String)> = BTreeSet::new();
         let mut outlines = Vec::new();
         for (at, place) in first_places(plans).into_iter().enumerate() {
@@ -52,14 +67,21 @@ impl Outline {
             new_objects.retain(|_| matches!(plans[at], Plan::File { applies: true, .. }));
             let blanks_of = |command: &ShellCommand| {
                 let mut all = blanks(&command.text);
-                if place != Place::Container {
+                // A lab's scripts set variables too.
+                if place != Place::Container && !is_lab {
                     all.extend(unset_variables(&command.text, blocks));
                 }
                 all
             };
             let blanks = plans[at].commands().iter().map(blanks_of).collect();
             let marks = Marks::parse(&blocks[at].marks);
-            outlines.push(Self { marks, place, blanks, new_objects });
+            outlines.push(Self {
+                marks,
+                place,
+                blanks,
+                is_name_guessed: is_name_guessed(at, blocks, plans),
+                new_objects,
+            });
         }
         outlines
     }

@@ -19,6 +19,8 @@ pub enum Remedy {
     Blank { name: String, value: String },
     /// A path of the workstation stood for another path of the repository.
     File { path: String, source: String },
+    /// The reader has taken the editor's fix for a file, which changed these lines.
+    Repair { name: String, changes: String },
 }
 
 impl Remedy {
@@ -28,6 +30,8 @@ impl Remedy {
             Self::Host(host) => texts::ran_on(host),
             Self::Node { authors, own } => texts::used_instead(own, authors),
             Self::Blank { name, value } => texts::used_instead(value, name),
+            Self::Repair { name, changes } => texts::changed_lines(name, changes),
+            Self::File { source, .. } if source == "/" => texts::WORKS_AT_TOP.into(),
             Self::File { path, source } => texts::used_file(
                 source.trim_start_matches('/'),
                 path.strip_prefix(HOME).unwrap_or(path),
@@ -43,16 +47,20 @@ impl Remedy {
             Self::Node { authors, own } => format!("node\t{authors}\t{own}"),
             Self::Blank { name, value } => format!("blank\t{name}\t{value}"),
             Self::File { path, source } => format!("file\t{path}\t{source}"),
+            Self::Repair { name, changes } => format!("repair\t{name}\t{changes}"),
         }
     }
 
     pub(super) fn parse(text: &str) -> Option<Self> {
-        Some(match text.split('\t').collect::<Vec<_>>()[..] {
+        Some(match text.splitn(3, '\t').collect::<Vec<_>>()[..] {
             ["command", line] => Self::Command(line.into()),
             ["host", host] => Self::Host(host.into()),
             ["node", authors, own] => Self::Node { authors: authors.into(), own: own.into() },
             ["blank", name, value] => Self::Blank { name: name.into(), value: value.into() },
             ["file", path, source] => Self::File { path: path.into(), source: source.into() },
+            ["repair", name, changes] => {
+                Self::Repair { name: name.into(), changes: changes.into() }
+            }
             _ => return None,
         })
     }

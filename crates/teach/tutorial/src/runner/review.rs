@@ -161,8 +161,9 @@ impl Runner {
         }
     }
 
-    /// Decides whether the last entry, which `step` has left, is tried again without the reader.
-    pub(super) fn retry(&mut self, step: &Step, session: &Session) -> Retry {
+    /// Decides whether the last entry, which `step` has left, is tried again. While a reader
+    /// watches, it is only if the page shows a state that the cluster has yet to reach.
+    pub(super) fn retry(&mut self, step: &Step, is_alone: bool, session: &Session) -> Retry {
         let Some(entry) = self.entries.last().filter(|it| it.role == Role::Own).cloned() else {
             return Retry::No;
         };
@@ -174,8 +175,15 @@ impl Runner {
         if step.tries >= TRIES_MAX || self.outlines[block].marks.fails {
             return Retry::No;
         }
+        let awaits_state = review.is_early() || review.outcome == Outcome::Contradicted;
+        if !is_alone && !awaits_state {
+            return Retry::No;
+        }
         let again = Step { tries: step.tries + 1, ..step.clone() };
-        for offer in self.offers_of(&entry, session) {
+        // A lab brings its own surroundings.
+        let takes_remedies = is_alone && self.lab.is_none();
+        let offers = if takes_remedies { self.offers_of(&entry, session) } else { Vec::new() };
+        for offer in offers {
             let Some(remedy) = offer.remedy.as_ref().filter(|it| !step.remedies.contains(it))
             else {
                 continue;

@@ -6,6 +6,9 @@
 //! `progress command` has the hash of its `block`, its `index` there, `at=BRANCH/INDEX` and, once
 //! it has ended, its `outcome` and `output`. `file` is the file that it saved, and each `remedy`
 //! one that it took. `helper` marks a command that Orrery added, and `superseded` a replaced try.
+//!
+//! `progress lab` has the index of the part that is `shown`, and `lenient` once the reader has skipped
+//! a failed set-up. `progress attempt` is a run of the lab's scripts.
 
 use orrery_cluster::{Session, Time};
 use orrery_scenario::{escape_token, unescape};
@@ -13,10 +16,11 @@ use orrery_view::review::fingerprint;
 use orrery_view::tutorial::{Source, TutorialPage};
 
 use super::entry::{Anchor, End, Entry, Outcome, Reading, Role};
+use super::lab::LabRun;
 use super::{Remedy, Runner};
 
 /// The keywords of the outcomes. A failure is written as its exit code.
-const OUTCOMES: [(&str, Outcome); 7] = [
+const OUTCOMES: [(&str, Outcome); 8] = [
     ("done", Outcome::Done),
     ("not-simulated", Outcome::NotSimulated),
     ("stopped", Outcome::Stopped),
@@ -24,6 +28,7 @@ const OUTCOMES: [(&str, Outcome); 7] = [
     ("not-run", Outcome::NotRun),
     ("no-shell", Outcome::NoShell),
     ("incomplete", Outcome::Incomplete),
+    ("not-saved", Outcome::NotSaved),
 ];
 
 /// Returns each block's key: the FNV-1a hash of the page's ID and its text, plus the number of
@@ -40,12 +45,12 @@ pub(super) fn keys(page: &TutorialPage) -> Vec<u64> {
 }
 
 /// Returns the value of `NAME=VALUE` in a line, which is empty for a bare `NAME`.
-fn field<'a>(line: &'a str, name: &str) -> Option<&'a str> {
+pub(super) fn field<'a>(line: &'a str, name: &str) -> Option<&'a str> {
     let mut fields = line.split(' ').map(|it| it.split_once('=').unwrap_or((it, "")));
     fields.find(|it| it.0 == name).map(|it| it.1)
 }
 
-fn anchor(text: &str) -> Option<Anchor> {
+pub(super) fn anchor(text: &str) -> Option<Anchor> {
     let (branch, index) = text.split_once('/')?;
     Some(Anchor { branch: branch.parse().ok()?, index: index.parse().ok()? })
 }
@@ -132,6 +137,7 @@ impl Runner {
         for (blank, value) in &self.values {
             lines.push(format!("blank name={} value={}", escape_token(blank), escape_token(value)));
         }
+        lines.extend(self.lab.iter().flat_map(|it| it.save(session)));
         lines.extend(self.entries.iter().map(|entry| write_entry(entry, start)));
         lines
     }
@@ -143,6 +149,7 @@ impl Runner {
         let mut runner = Self::default();
         runner.start_over(&unescape(field(first.strip_prefix("tutorial ")?, "setup")?));
         runner.entries = lines.iter().filter_map(|line| read_entry(line, start)).collect();
+        runner.lab = LabRun::restore(lines, session);
         for line in lines {
             let text = |name| field(line, name).map(unescape).unwrap_or_default();
             if line.starts_with("page ") {

@@ -37,6 +37,29 @@ impl Runner {
         self.entries[at].finish(outcome, session);
     }
 
+    /// Selects the shell that a block's author has chosen, and presses Ctrl+C if they ask for it.
+    pub(super) fn choose_terminal(
+        &mut self,
+        number: Option<u8>,
+        interrupts: bool,
+        session: &mut Session,
+    ) {
+        // A command that streams has kept its shell, and the reader has moved on to a copy.
+        let is_meant = |at: &usize| {
+            let shell = self.entries[*at].shell(session).map(ShellView::number);
+            self.entries[*at].exit(session).is_none() && (number.is_none() || shell == number)
+        };
+        let running = self.open_entries(session).into_iter().rfind(is_meant);
+        if let Some(number) = number {
+            select(number, session);
+        }
+        if interrupts && let Some(at) = running {
+            self.interrupt(at, Outcome::Stopped, session);
+        } else if interrupts && session.cluster().terminal().selected().is_occupied() {
+            session.execute(Command::Interrupt);
+        }
+    }
+
     pub(super) fn interrupt_loops(&mut self, session: &mut Session) {
         for at in self.open_entries(session) {
             let text = &self.entries[at].text;

@@ -17,6 +17,7 @@ use super::steps::{Place, Step};
 use super::{Remedy, Runner, excerpts, lines, own_values, pod_kubectl};
 use crate::Plan;
 use crate::comparison::is_passing;
+use crate::file_uses::writes;
 use crate::kind::is_manifest;
 
 /// The simulated time between turns.
@@ -70,10 +71,18 @@ pub(super) struct Job {
     pub pause: Duration,
     /// Whether the endless loops of earlier blocks end before that.
     pub stops_load: bool,
+    /// Whether Ctrl+C precedes it.
+    pub interrupts: bool,
+    /// The number of the shell that its author has chosen.
+    pub terminal: Option<u8>,
+    /// Whether the reader has allowed its file to replace another.
+    pub may_overwrite: bool,
     /// Whether a manifest is only saved if it would change an object that the page has not made.
     pub spares_foreign_objects: bool,
     /// Whether it adds to the block's last run.
     pub is_addition: bool,
+    /// Whether its last command came too early, and is asked again.
+    pub is_early: bool,
     /// When its watch last had something to wait for.
     last_change: Option<Time>,
 }
@@ -147,6 +156,10 @@ impl Runner {
         }
         self.next_turn = Some(now + TURN);
         self.collect(session);
+        if self.lab.as_mut().is_some_and(|lab| lab.advance(session)) {
+            self.is_hurrying = true;
+            return true;
+        }
         while self.has_work()
             && let Some(mut job) = self.jobs.pop_front()
         {
@@ -188,6 +201,14 @@ impl Runner {
         match (job.phase, job.steps.get(job.started)) {
             (Phase::Running, _) => self.follow(job, session),
             (Phase::Ended, _) => self.try_again(job, session),
+            (Phase::New, _) if job.terminal.is_some() || job.interrupts => {
+                self.choose_terminal(
+                    job.terminal.take(),
+                    std::mem::take(&mut job.interrupts),
+                    session,
+                );
+                Next::Hurry
+            }
             (_, None) => Next::Finished,
             (Phase::New, _) if job.stops_load => {
                 job.stops_load = false;
@@ -231,7 +252,9 @@ impl Runner {
                 if session.cluster().terminal().selected().is_occupied() {
                     self.open_copy(session);
                 }
-                if !self.write_files_for(&read_by(&job.steps[job.started]), session) {
+                let is_guess =
+                    self.block_of(job.key).is_some_and(|it| self.outlines[it].is_name_guessed);
+                if !self.write_files_for(&read_by(&job.steps[job.started], is_guess), session) {
                     return Next::Wait;
                 }
                 self.start_step(job, session);
@@ -278,14 +301,15 @@ impl Runner {
         // An add-on that the reader has just enabled needs time to work.
         let awaits_addon =
             |it: &Remedy| matches!(it, Remedy::Command(it) if it.contains("enable "));
-        let may_retry = job.is_unattended || step.remedies.iter().any(awaits_addon);
-        match if may_retry { self.retry(step, session) } else { Retry::No } {
+        let is_alone = job.is_unattended || step.remedies.iter().any(awaits_addon);
+        match self.retry(step, is_alone, session) {
             Retry::No => {}
             Retry::Undecided => return Next::Wait,
             Retry::After(pause, steps) => {
                 self.entries.last_mut().into_iter().for_each(|it| it.role = Role::Superseded);
                 job.steps.splice(job.started..job.started, steps);
                 job.pause = pause;
+                job.is_early = !pause.is_zero();
             }
         }
         Next::Phase(Phase::New)
@@ -401,6 +425,9 @@ impl Runner {
                 Some(merged) => *text = merged,
                 None => refusal = Some(Outcome::NotRun),
             }
+        } else if is_saving && !job.may_overwrite && self.would_overwrite(block, &step, session) {
+            refusal = Some(Outcome::NotSaved);
+            job.steps.truncate(job.started);
         }
         self.add(Entry {
             is_first: job.started == 1 && !job.is_addition,
@@ -408,6 +435,20 @@ impl Runner {
             is_adapted,
             ..execute(job.key, step, refusal, session)
         });
+    }
+
+    /// Returns whether a step saves a file under a guessed name that a file from elsewhere has.
+    fn would_overwrite(&self, block: usize, step: &Step, session: &Session) -> bool {
+        let Command::Write { name, text } = &step.command else { return false };
+        let terminal = session.cluster().terminal();
+        let present = terminal.file(&terminal.selected().file_name(name));
+        let has_written = |it: &Entry| match it.past_end(session) {
+            Some(end) if end.reading.outcome == Some(Outcome::NotSaved) => false,
+            _ => it.file == *name || writes(&it.text, name),
+        };
+        self.outlines[block].is_name_guessed
+            && present.is_some_and(|it| it.trim() != text.trim())
+            && !self.entries.iter().any(has_written)
     }
 
     /// Types the reader's line at a block's prompt.
@@ -437,10 +478,11 @@ impl Runner {
     }
 }
 
-/// Returns a command that reads the same files as a step. An excerpt reads the file it changes.
-fn read_by(step: &Step) -> String {
+/// Returns a command that reads the same files as a step. An excerpt reads the file it changes,
+/// and a file whose name is a guess reads the one that it must not replace.
+fn read_by(step: &Step, is_guess: bool) -> String {
     match &step.command {
-        Command::Write { name, text } if !is_manifest(text) => format!("cat {name}"),
+        Command::Write { name, text } if is_guess || !is_manifest(text) => format!("cat {name}"),
         _ => step.text().to_owned(),
     }
 }

@@ -17,17 +17,36 @@ const PLUGINS: &str = "argo ctx krew neat ns tree";
 /// The tools that a simulated node can have, and otherwise lacks just as a real one does.
 const NODE_PACKAGES: &str = "crictl ctr kubeadm kubelet";
 
-/// Returns whether a program declined something, or the command needs another project's part.
-pub(super) fn met_limit(results: &Results) -> bool {
-    !results.declined().is_empty()
-        || results.missing_programs().iter().any(is_authors_program)
-        || results.failures().iter().any(|failure| match &failure.cause {
-            Cause::UnknownKind { api_version, .. } => {
-                api_version.split(['.', '/']).any(|label| is_listed(PROJECTS, label))
-            }
-            Cause::UnknownCommand(name) => is_listed(PLUGINS, name),
-            _ => false,
-        })
+/// Something that a real machine would have done, and the simulation has not.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum Refusal {
+    /// No file came from this address.
+    Download(String),
+    /// This message says what is not simulated.
+    NotSimulated(String),
+}
+
+impl Refusal {
+    pub(super) fn of(results: &Results) -> Option<Self> {
+        let download = results.failed_downloads().first().map(|it| Self::Download(it.to_string()));
+        download.or_else(|| limit(results).map(Self::NotSimulated))
+    }
+}
+
+/// Returns the message, if a program declined something or the command needs another project's part.
+pub(super) fn limit(results: &Results) -> Option<String> {
+    let declined = results.declined().first().map(ToString::to_string);
+    let program = results.missing_programs().iter().find(|it| is_authors_program(it));
+    let part = results.failures().iter().find(|failure| match &failure.cause {
+        Cause::UnknownKind { api_version, .. } => {
+            api_version.split(['.', '/']).any(|label| is_listed(PROJECTS, label))
+        }
+        Cause::UnknownCommand(name) => is_listed(PLUGINS, name),
+        _ => false,
+    });
+    declined
+        .or_else(|| program.map(|it| format!("{}: command not found", it.name)))
+        .or_else(|| part?.text.lines().next().map(str::to_owned))
 }
 
 /// Returns whether a missing program is one that the author's machine may have.

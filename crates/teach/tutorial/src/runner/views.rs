@@ -44,7 +44,7 @@ fn rank(outcome: &Option<Outcome>) -> u8 {
             Outcome::Failed(_) | Outcome::NoShell | Outcome::Incomplete | Outcome::Contradicted,
         ) => 2,
         Some(Outcome::Stopped | Outcome::TimedOut | Outcome::NotRun) => 3,
-        Some(Outcome::Done) => 4,
+        Some(Outcome::Done | Outcome::NotSaved) => 4,
     }
 }
 
@@ -59,6 +59,7 @@ fn state_and_status(outcome: Option<Outcome>, done: Texts) -> (BlockState, Bilin
         Some(Outcome::Stopped | Outcome::TimedOut | Outcome::NotRun) => {
             (BlockState::Stopped, texts::STOPPED)
         }
+        Some(Outcome::NotSaved) => (BlockState::Stopped, texts::NOT_SAVED),
         Some(Outcome::Contradicted) => (BlockState::Failed, texts::CONTRADICTS),
         Some(Outcome::Done) => (BlockState::Done, done),
     };
@@ -206,7 +207,7 @@ impl Runner {
                 view.notes.extend(difference(entry, session).map(in_both));
             }
             match outcome {
-                Some(Outcome::Done) => {}
+                Some(Outcome::Done | Outcome::NotSaved) => {}
                 Some(Outcome::Failed(_)) => has_failed = true,
                 None | Some(Outcome::Stopped) if lines::may_stop(&entry.text) => {}
                 _ => is_unfinished = true,
@@ -248,6 +249,7 @@ impl Runner {
             None => {
                 view.state = if at == 0 { BlockState::Running } else { BlockState::Waiting };
                 view.status = in_both(if at == 0 { texts::RUNNING } else { texts::WAITING });
+                view.notes.extend(self.jobs[at].is_early.then(|| in_both(texts::WAITS_FOR_STATE)));
                 return;
             }
             Some(Question::OwnValues(line)) => {

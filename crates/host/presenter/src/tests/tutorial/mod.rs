@@ -3,12 +3,14 @@
 mod blocks;
 mod checker;
 mod implied;
+mod lab;
 mod offers;
 mod sessions;
 mod shells;
 
 use std::collections::BTreeMap;
 
+use orrery_api::Value;
 use orrery_cluster::Config;
 use orrery_protocol::host::{Change, Host};
 use orrery_sim::Duration;
@@ -45,6 +47,8 @@ struct Reader {
     download: Option<DownloadRequest>,
     /// The author's files that the presenter has asked for.
     wanted: Vec<String>,
+    /// The lab, as the page has it.
+    lab: Value,
 }
 
 impl Reader {
@@ -53,6 +57,12 @@ impl Reader {
     }
 
     fn open(saved: Option<String>, page: TutorialPage) -> Self {
+        let mut reader = Self::without_page(saved);
+        reader.act(TutorialAction::Page(page));
+        reader
+    }
+
+    fn without_page(saved: Option<String>) -> Self {
         let host = Presenter::new(Config::teaching(7));
         let mut reader = Self {
             host,
@@ -60,9 +70,9 @@ impl Reader {
             errors: Vec::new(),
             download: None,
             wanted: Vec::new(),
+            lab: Value::Null,
         };
         saved.into_iter().for_each(|saved| reader.send(Intent::Open(saved)));
-        reader.act(TutorialAction::Page(page));
         reader
     }
 
@@ -113,6 +123,9 @@ impl Reader {
                 Change::Tutorial(TutorialChange::Cleared) => self.blocks.clear(),
                 Change::Tutorial(TutorialChange::Error([text, _])) => self.errors.push(text),
                 Change::Tutorial(TutorialChange::Wanted(paths)) => self.wanted.extend(paths),
+                Change::Tutorial(TutorialChange::Lab(json)) => {
+                    self.lab = orrery_manifest::parse_json(&json).unwrap()
+                }
                 Change::Download(request) => self.download = request,
                 Change::Opened(opened) => assert!(opened.is_loaded, "{opened:?}"),
                 _ => {}

@@ -14,7 +14,7 @@ fn lab() -> TutorialPage {
     let listing = ["lab/README.md", "lab/settings.yaml", "lab/unread.yaml"].map(String::from);
     let address = "https://example.org/lab/README.md".to_owned();
     TutorialPage {
-        files: Some(Folder { path: "lab".into(), listing: Some(listing.into()) }),
+        files: Some(Folder { path: "lab".into(), listing: Some(listing.into()), may_list: false }),
         source: Some(Source { title: "실습".into(), address, text: String::new() }),
         ..page("", &LAB)
     }
@@ -123,4 +123,60 @@ fn a_pod_that_the_page_shows_terminating_is_listed_beside_its_deletion() {
     ]);
     reader.act(TutorialAction::RunAll);
     check(&reader.blocks[&2], Done, "Terminating");
+}
+
+#[test]
+fn a_guessed_name_overwrites_no_file_of_the_repository() {
+    let sketch = "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: sketch\n";
+    let mut page = TutorialPage { files: lab().files, ..page("", &[sketch, LAB[0]]) };
+    page.blocks[0].language = "yaml".into();
+    let mut reader = Reader::open(None, page);
+    reader.run(0);
+    let text = Some(SETTINGS.to_owned());
+    reader.act(TutorialAction::Supply { path: "lab/settings.yaml".into(), text });
+    assert_eq!(reader.blocks[&0].status[0], "Not saved");
+    check(&reader.run(1), Done, "configmap/settings created");
+    assert_eq!(reader.choose(0, 0).status[0], "Saved");
+    check(&reader.run(1), Done, "configmap/sketch created");
+}
+
+#[test]
+fn a_removed_version_is_repaired_and_the_change_stays_in_view() {
+    let old = "# a.yaml\napiVersion: rbac.authorization.k8s.io/v1beta1\nkind: Role\nmetadata:\n  name: a\n";
+    let mut reader = Reader::new(&[old]);
+    check(&reader.run(0), Failed, "no matches for kind");
+    let repaired = reader.choose(0, 0);
+    check(&repaired, Done, "role.rbac.authorization.k8s.io/a created");
+    let group = "apiVersion: rbac.authorization.k8s.io";
+    assert_eq!(
+        repaired.notes[0][0],
+        format!("Orrery changed a.yaml:\n- {group}/v1beta1\n+ {group}/v1")
+    );
+}
+
+#[test]
+fn one_offer_serves_every_path_from_the_top() {
+    let texts = ["kubectl apply -f lab/settings.yaml", "cat lab/unread.yaml"];
+    let mut reader = Reader::open(None, TutorialPage { files: lab().files, ..page("", &texts) });
+    assert_eq!(reader.run(0).choices[0][0], "Work at the top");
+    reader.choose(0, 0);
+    reader.act(TutorialAction::Supply {
+        path: "lab/settings.yaml".into(),
+        text: Some(SETTINGS.into()),
+    });
+    check(&reader.blocks[&0], Done, "configmap/settings created");
+    reader.run(1);
+    reader.act(TutorialAction::Supply {
+        path: "lab/unread.yaml".into(),
+        text: Some("read\n".into()),
+    });
+    check(&reader.blocks[&1], Done, "read");
+}
+
+#[test]
+fn a_reader_who_is_too_early_gets_the_state_that_the_page_shows() {
+    let shown = "$ kubectl get pods\nNAME READY STATUS RESTARTS AGE\nbox 1/1 Running 0 9s";
+    let mut reader = Reader::new(&[POD, shown]);
+    reader.run(0);
+    check(&reader.run(1), Done, "Running");
 }

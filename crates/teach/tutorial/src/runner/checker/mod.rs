@@ -4,6 +4,8 @@
 //! The mark `fails` does not excuse a command that is not simulated, needs an editor or lacks its
 //! download.
 
+mod lab;
+
 use std::collections::BTreeMap;
 use std::time::Duration;
 
@@ -13,9 +15,11 @@ use orrery_i18n::{Lang, blocks as texts};
 use orrery_terminal::{DownloadError, HINT_PREFIX};
 use orrery_view::tutorial::TutorialPage;
 
-use super::{Offer, Outcome, Remedy, Runner, Setup, SetupError, lines};
+use super::{Offer, Outcome, Refusal, Remedy, Runner, Setup, SetupError, lines};
 use crate::names::workload_of;
 use crate::{Comparison, ShellCommand};
+
+pub use lab::{PartReport, Shortfall};
 
 const SEED: u64 = 7;
 /// The events of one turn from which a loop counts as spinning, and is stopped.
@@ -48,6 +52,8 @@ pub struct CommandReport {
     pub remedies: Vec<Remedy>,
     /// The names of the objects and files that it has not found.
     pub missing: Vec<String>,
+    /// What the simulation could not do for it.
+    pub refusal: Option<Refusal>,
 }
 
 /// What lies around a page. Each function returns a text, if there is one.
@@ -82,15 +88,47 @@ impl Checker {
     pub fn run_page(&mut self, page: &TutorialPage, supplies: &Supplies<'_>) -> Vec<BlockReport> {
         self.runner.keeps_all_entries = true;
         self.runner.show(page.clone());
-        let blocks = self.runner.runnable();
-        for block in &blocks {
+        let blocks = self.runner.expected();
+        self.run_blocks(&blocks, supplies)
+    }
+
+    /// Runs blocks of the page shown. In a lab, commands without an end go on afterwards.
+    fn run_blocks(&mut self, blocks: &[usize], supplies: &Supplies<'_>) -> Vec<BlockReport> {
+        for block in blocks {
             self.runner.enqueue(*block, None, None, true);
         }
+        let assumed = self.drive(supplies);
+        self.finish_deletions();
+        let is_lab = self.runner.lab.is_some();
+        self.end_commands(|text| !is_lab || !lines::is_endless(text));
+        blocks.iter().map(|block| self.report(*block, &assumed)).collect()
+    }
+
+    /// Interrupts the running commands whose text passes a test.
+    fn end_commands(&mut self, test: impl Fn(&str) -> bool) {
+        for at in self.runner.open_entries(&self.session) {
+            let text = &self.runner.entries[at].text;
+            let outcome =
+                if lines::is_endless(text) { Outcome::Stopped } else { Outcome::TimedOut };
+            if test(text) {
+                self.runner.interrupt(at, outcome, &mut self.session);
+            }
+        }
+        self.runner.review(&self.session);
+        self.collect_hints();
+    }
+
+    /// Lets the runner work until it is idle. Returns the unknown images that were probed, each with
+    /// the key of the block after which that was first so.
+    fn drive(&mut self, supplies: &Supplies<'_>) -> BTreeMap<String, u64> {
         let mut assumed = BTreeMap::new();
-        while let Some(key) = self.runner.jobs.front().map(|job| job.key) {
+        while self.runner.has_work() {
+            let key = self.runner.jobs.front().map(|job| job.key);
             self.runner.advance(&mut self.session);
             self.collect_hints();
-            if self.runner.jobs.front().is_none_or(|job| job.key != key) {
+            if let Some(key) = key
+                && self.runner.jobs.front().is_none_or(|job| job.key != key)
+            {
                 for image in assumed_probes::images(self.session.cluster(), &|_| true) {
                     assumed.entry(image).or_insert(key);
                 }
@@ -111,15 +149,7 @@ impl Checker {
                 self.stop_spinning();
             }
         }
-        self.finish_deletions();
-        for at in self.runner.open_entries(&self.session) {
-            let is_endless = lines::is_endless(&self.runner.entries[at].text);
-            let outcome = if is_endless { Outcome::Stopped } else { Outcome::TimedOut };
-            self.runner.interrupt(at, outcome, &mut self.session);
-        }
-        self.runner.review(&self.session);
-        self.collect_hints();
-        blocks.into_iter().map(|block| self.report(block, &assumed)).collect()
+        assumed
     }
 
     /// Returns the sentence that says so, if a limit has kept one of the author's files from the
@@ -199,14 +229,16 @@ impl Checker {
             let may_stop = lines::may_stop(&entry.text);
             let outcome =
                 review.map(|it| it.outcome).filter(|it| may_stop || *it != Outcome::Stopped);
+            let unended = if may_stop { Outcome::Stopped } else { Outcome::TimedOut };
             CommandReport {
                 line: entry.line,
                 text: entry.text.clone(),
-                outcome: outcome.unwrap_or(Outcome::TimedOut),
+                outcome: outcome.unwrap_or(unended),
                 output: reading.output + &reading.hints,
                 comparison: review.map(|it| it.comparison.clone()).unwrap_or_default(),
                 remedies: entry.remedies.clone(),
                 missing: lacks.map(str::to_owned).collect(),
+                refusal: entry.terminal_run(&self.session).and_then(|it| Refusal::of(&it.results)),
             }
         });
         let commands = commands.collect();

@@ -1,0 +1,147 @@
+//! Describes a lab as of the moment shown.
+
+use std::sync::Arc;
+
+use orrery_api::{Object, Resource};
+use orrery_cluster::Session;
+use orrery_diagnosis::Context;
+use orrery_i18n::{Lang, Message, in_both, in_each, lab as texts};
+use orrery_terminal::results::Results;
+use orrery_view::Bilingual;
+
+use super::attempt::{CHECK_TIME, SETUP_TIME};
+use super::{LabRun, Report, Task};
+use crate::lab::Lab;
+use crate::runner::Runner;
+use crate::runner::settling::objects;
+use crate::runner::unsimulated::Refusal;
+
+/// The kinds whose faults may explain a failed check, if it has read no faulty object itself.
+const SUSPECTS: [Resource; 5] = [
+    Resource::NODES,
+    Resource::DEPLOYMENTS,
+    Resource::PODS,
+    Resource::PERSISTENTVOLUMECLAIMS,
+    Resource::SERVICES,
+];
+/// Maximum number of objects that are diagnosed for one check.
+const SUSPECTS_MAX: usize = 300;
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum CheckState {
+    /// The part has no check.
+    None,
+    Open,
+    Running,
+    Passed,
+    Failed,
+    /// The check needs something that the simulation lacks.
+    Undecided,
+}
+
+/// How a set-up or a check has ended, in words.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Notice {
+    pub sentence: Bilingual,
+    pub diagnosis: Option<Bilingual>,
+    pub output: String,
+}
+
+pub struct LabView {
+    pub lab: Arc<Lab>,
+    /// The index of the part shown.
+    pub shown: usize,
+    pub is_preparing: bool,
+    /// The state of each part's check.
+    pub states: Vec<CheckState>,
+    /// What has gone wrong in the latest set-up that was not clean.
+    pub setup: Option<Notice>,
+    /// Whether that set-up could go on past what it was refused.
+    pub may_skip: bool,
+    /// The result of the check of the part shown.
+    pub check: Option<Notice>,
+}
+
+/// Returns the first fault of an object that a check has read, or else of any other.
+pub(super) fn diagnose(results: &Results, session: &Session) -> Option<Bilingual> {
+    let cluster = session.cluster();
+    let context = |lang: Lang| Context { cluster, session: Some(session), lang, is_brief: true };
+    let present =
+        |read: &Object| context(Lang::En).get(read.resource(), read.namespace(), read.name());
+    let read = results.reads().iter().filter_map(|it| present(&it.object));
+    let others = SUSPECTS.into_iter().flat_map(|kind| objects(cluster, kind));
+    let fault = |object: &Object, lang| {
+        orrery_diagnosis::diagnose(context(lang), object).filter(|it| it.is_fault())
+    };
+    let faulty = read.chain(others).take(SUSPECTS_MAX).find(|it| fault(it, Lang::En).is_some())?;
+    let name = format!("{}/{}", faulty.resource().info().singular, faulty.name());
+    Some(in_each(|lang| {
+        let cause = fault(faulty, lang).map(|it| it.cause.replace('`', "")).unwrap_or_default();
+        texts::about_object(&name, &cause).text(lang)
+    }))
+}
+
+impl Report {
+    fn notice(&self, sentence: Message) -> Notice {
+        let diagnosis = self.diagnosis.clone();
+        Notice { sentence: in_both(sentence), diagnosis, output: self.output.clone() }
+    }
+
+    /// Describes it as the end of a set-up that was not clean.
+    pub fn as_setup(&self) -> Notice {
+        self.notice(match (&self.refusal, self.code) {
+            (Some(Refusal::Download(url)), _) => texts::setup_needs_download(url),
+            (Some(Refusal::NotSimulated(what)), _) => texts::setup_not_simulated(what),
+            (None, Some(code)) => texts::setup_failed(code),
+            (None, None) => texts::setup_timed_out(SETUP_TIME.as_secs() / 60),
+        })
+    }
+
+    /// Describes it as the end of a check.
+    pub fn as_check(&self) -> Notice {
+        self.notice(match (&self.refusal, self.code) {
+            (Some(Refusal::Download(url)), _) => texts::check_needs_download(url),
+            (Some(Refusal::NotSimulated(what)), _) => texts::check_not_simulated(what),
+            (None, Some(0)) => texts::PASSED.into(),
+            (None, Some(code)) => texts::check_failed(code),
+            (None, None) => texts::check_timed_out(CHECK_TIME.as_secs()),
+        })
+    }
+}
+
+impl LabRun {
+    fn check_state(&self, part: usize, session: &Session) -> CheckState {
+        match self.report(Task::Check(part), session) {
+            _ if self.lab.parts[part].check.is_empty() => CheckState::None,
+            _ if self.is_under_way(Task::Check(part), session) => CheckState::Running,
+            None => CheckState::Open,
+            Some(report) if report.refusal.is_some() => CheckState::Undecided,
+            Some(report) if report.is_clean() => CheckState::Passed,
+            Some(_) => CheckState::Failed,
+        }
+    }
+}
+
+impl Runner {
+    /// Describes the lab, if there is one and its files have been read.
+    pub fn lab_view(&self, session: &Session) -> Option<LabView> {
+        let run = self.lab.as_ref().filter(|it| !it.lab.parts.is_empty())?;
+        let tasks = run.preparations();
+        let mut reports = tasks.iter().filter_map(|it| Some((*it, run.report(*it, session)?)));
+        let unclean = reports.rfind(|(_, report)| !report.is_clean());
+        let may_skip = unclean.is_some_and(|(task, report)| {
+            task == Task::Prepare(run.shown) && report.refusal.is_some() && report.code != Some(0)
+        });
+        let check = Task::Check(run.shown);
+        let result = run.report(check, session).filter(|_| !run.is_under_way(check, session));
+        Some(LabView {
+            lab: run.lab.clone(),
+            shown: run.shown,
+            is_preparing: tasks.iter().any(|it| run.is_under_way(*it, session)),
+            states: (0..run.lab.parts.len()).map(|part| run.check_state(part, session)).collect(),
+            setup: unclean.map(|(_, report)| report.as_setup()),
+            may_skip: may_skip && !run.is_lenient,
+            check: result.map(Report::as_check),
+        })
+    }
+}
