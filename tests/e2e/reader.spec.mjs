@@ -26,7 +26,7 @@ function visit(address, options, body) {
 }
 
 test("a repository's link reads its files, repairs a typo, and keeps its cluster on the next page and after a reload", () =>
-  visit(REPOSITORY, { size: sizes.laptop }, async (page, requests) => {
+  visit(REPOSITORY, { size: sizes.laptop, failedLoads: [/(index|structure)\.json/] }, async (page, requests) => {
     await heading(page, "Open this tutorial from github.com/acme/labs?");
     assert.deepEqual(requests, []);
     await page.keyboard.press("Enter");
@@ -37,6 +37,7 @@ test("a repository's link reads its files, repairs a typo, and keeps its cluster
     await press(block(page, 1), "Run");
     await seeOutput(block(page, 1), "pod/web created");
     assert.deepEqual(requests.filter((url) => url.endsWith(".yaml")).length, 1);
+    assert.deepEqual(requests.filter((url) => url.includes("api.github.com")), []);
     await press(block(page, 2), "Run");
     await press(block(page, 2), "Run with --namespace");
     await seeOutput(block(page, 2), "NAME");
@@ -60,6 +61,10 @@ test("a repository's link reads its files, repairs a typo, and keeps its cluster
     await see(block(page, 2), "Orrery first ran: kubectl create namespace shop");
     await page.getByRole("link", { name: "localhost:8080" }).click();
     await seeOutput(block(page, 4), "Welcome to nginx");
+    await page.goBack();
+    await heading(page, "Pods");
+    await page.goForward();
+    await heading(page, "Settings");
 
     await page.reload();
     await heading(page, "Settings");
@@ -67,6 +72,35 @@ test("a repository's link reads its files, repairs a typo, and keeps its cluster
     await press(page, "Share");
     await see(page, `#tutorial=${REPOSITORY}/blob/HEAD/two/README.md)`);
   }));
+
+test("a lab of a list waits for a refused file, checks the live cluster, and resumes without GitHub", () => {
+  const statuses = { "check.sh": 429 };
+  const failedLoads = [/course\/index\.json/, /course\/tea\//];
+  return visit(`${REPOSITORY}/tree/main/course`, { statuses, failedLoads }, async (page) => {
+    await press(page, "Open");
+    await page.getByRole("link", { name: "Brew tea" }).click();
+    await see(page, "github.com/acme/labs refuses further requests");
+    delete statuses["check.sh"];
+    await press(page, "Try again");
+    await page.locator(".reader").getByRole("button", { name: "kubelet" }).focus();
+    await page.locator('.map__part--acting[data-part="kubelet"]').first().waitFor();
+    await press(page, "Start");
+    await press(page, "kubectl get pods");
+    await seeOutput(block(page, 1), "tea");
+    await press(page, "Check");
+    await see(page.locator(".lab__foot"), "pod/tea:");
+    assert.equal(await block(page, 2).isVisible(), false);
+    await page.getByText("Solution").click();
+    await press(block(page, 2), "Run");
+    await press(page, "Check again");
+    await see(page, "1/1 checks have passed");
+    await assertAccessible(page);
+
+    for (const name of ["index.json", "step.md", "check.sh"]) statuses[name] = 429;
+    await page.reload();
+    await see(page, "The check has passed.");
+  });
+});
 
 test("a page of kubernetes.io has its samples, and needs no download", () =>
   visit("https://kubernetes.io/ko/docs/tasks/sample/", { lang: "ko", theme: "dark" }, async (page) => {
@@ -101,10 +135,12 @@ test("pasted Markdown is inert, fixes its manifest, and is kept with its session
     assert.equal(await button(page, "Run as a tutorial").count(), 0);
     const manifest = "apiVersion: v1\nkind: Namespace\nmetadata:\n  name: lab\n  annotation: {a: b}";
     const markup = '<img src="x" onerror="window.hasRun = true"> ![diagram](https://a.example/b.png)';
-    await paste(page, `# Lab\n\n${markup}\n\n\`\`\`yaml\n${manifest}\n\`\`\`\n`);
+    await paste(page, `# Lab\n\n${markup}\n\n\`\`\`yaml\n${manifest}\n\`\`\`\n\nTry \`kubectl get ns default\`.\n`);
     await press(page, "Run as a tutorial");
     await see(page, "Image not loaded: diagram");
     assert.equal(await page.locator(".reader img").count(), 0);
+    await press(page, "kubectl get ns default");
+    await seeOutput(page.locator("orrery-block"), "Active");
     await press(block(page, 1), "Save");
     await see(block(page, 1), "Saved");
     await press(block(page, 1), "Apply");

@@ -120,7 +120,7 @@ function readBlock(pre, index, all) {
   const caption = sample ?? root.querySelector(TITLE) ?? tabOf(root);
   const title = own.map((element) => element.title || element.dataset.title).find(Boolean);
   const before = root.previousElementSibling ?? root.parentElement?.previousElementSibling;
-  const prose = before?.matches("p,ul,ol,h1,h2,h3,h4,h5,h6") ? before.textContent : "";
+  const prose = before?.matches("p,ul,ol,h1,h2,h3,h4,h5,h6,summary") ? before.textContent : "";
   const lead = root.previousSibling instanceof Text ? root.previousSibling.data.trim() : "";
   const source = {
     language: own.map(languageOn).find(Boolean) ?? "",

@@ -119,6 +119,7 @@ export function kindOf(source) {
   const text = source.text.replaceAll("\u00a0", " ").replace(/[\r\u200b\ufeff]/g, "");
   if (hasMark(source, "skip") || !text.trim()) return "none";
   if (hasMark(source, "setup")) return "setup";
+  if (hasMark(source, "exec")) return "shell";
   if (hasMark(source, "file") || source.title.endsWith(".sh")) return "file";
   const language = source.language.toLowerCase();
   const lines = text.split("\n");

@@ -49,7 +49,7 @@ input {
 mark { border-radius: 3px; background: #7f9dff44; color: inherit; }
 b { min-width: 1.7em; border: 1px solid var(--line); border-radius: 1em; text-align: center; }
 .name { flex: 1 1 0; overflow: hidden; text-overflow: ellipsis; white-space: nowrap; }
-.notes { white-space: pre-line; word-break: keep-all; }
+.notes { white-space: pre-wrap; word-break: keep-all; }
 .done { color: var(--ok); }
 .done::before { content: "✓ " / ""; }
 .failed { color: var(--bad); }

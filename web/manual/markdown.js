@@ -1,6 +1,7 @@
 // Renders Markdown, for the manual at build time and for the reader in the browser.
 //
-// Invariant: no HTML of the source reaches the output, except a few tags without attributes.
+// Invariant: unless the caller asks for it, no HTML of the source reaches the output, except a few tags
+// without attributes.
 
 import Slugger from "github-slugger";
 import MarkdownIt from "markdown-it";
@@ -10,7 +11,7 @@ import { markCodeBlocks, markupRule, preRule } from "./marks.js";
 
 const HARMLESS_TAG = /&lt;(\/?(?:kbd|sub|sup|b)|br ?\/?)&gt;/g;
 
-const markdown = new MarkdownIt({ html: false });
+const markdown = new MarkdownIt().disable("html_block");
 export const { escapeHtml } = markdown.utils;
 
 markdown.block.ruler.before("fence", "markup", markupRule, { alt: ["paragraph"] });
@@ -57,16 +58,17 @@ function codeBlock(block) {
  */
 export function plainText(token) {
   if (token.children) return token.children.map(plainText).join("");
-  if (token.type === "markup") return "";
+  if (token.type === "markup" || token.type === "html_inline") return "";
   return token.type === "softbreak" ? " " : token.content.replace(/<\/?kbd>/g, "");
 }
 
 /**
  * Parses a document. Its headings get GitHub's anchors, and its code blocks their marks.
  * @param {string} text
+ * @param {boolean} [html] Whether tags stay tags. The output must then be sanitized.
  */
-export function parse(text) {
-  const tokens = markdown.parse(text, {});
+export function parse(text, html = false) {
+  const tokens = markdown.set({ html }).parse(text, {});
   const slugger = new Slugger();
   for (const [at, token] of tokens.entries()) {
     if (token.type === "heading_open") token.attrSet("id", slugger.slug(plainText(tokens[at + 1])));

@@ -10,7 +10,7 @@ const MARKUP_LINE = /^(<\/?(div|details)\b[^>]*>|\{:[^}]*\})\s*$/;
 const MARK =
   /^<!--\s*orrery:([^]*?)-->|data-orrery=("[^"]*"|'[^']*'|[^\s>}]+)|[\s."']orrery-(\w+)/g;
 const TITLE =
-  /\b(?:title|file|filename)=("[^"]*"|'[^']*'|[^\s}]+)| \[([^[\]]+)\]|^\w+:(\S+\.\w+)/;
+  /\b(?:title|file|filename)=("[^"]*"|'[^']*'|[^\s}]+)| \[([^[\]]+)\]|^\w+:(\S+\.\w+)|^([\w/-]+\.(?:ya?ml|json))\b/;
 const HTML_TAG = /<\/?[a-z][^<>]*>/g;
 
 /** @type {(state: import("markdown-it").StateBlock, at: number) => string} */

@@ -1,10 +1,11 @@
 // The panels of a rendered page, and what they exchange with the playground.
 
-import { findBlocks } from "../embed/blocks.js";
 import { kindOf } from "../embed/kind.js";
 import { Panel } from "../embed/panel.js";
+import { storeEdit, storedEdits } from "./store.js";
 
 /** @import { Progress, View } from "../embed/storage.js" */
+/** @import { ReaderBlock } from "./inline.js" */
 
 export class Blocks {
   isLive = true;
@@ -17,6 +18,7 @@ export class Blocks {
   panels = [];
   #sizes = new ResizeObserver(() => this.drawSoon());
   #frame = 0;
+  #page = "";
   #send;
   #onDraw;
 
@@ -30,12 +32,15 @@ export class Blocks {
   }
 
   /**
-   * Gives each runnable block of an article a panel, and returns what the author wrote in all.
+   * Gives each runnable block of an article a panel.
    * @param {HTMLElement} article
+   * @param {ReaderBlock[]} blocks
+   * @param {string} page Identifies the page among all others.
    */
-  attach(article) {
-    const blocks = findBlocks(article);
-    this.progress = { state: "", views: {}, edits: {} };
+  attach(article, blocks, page) {
+    const edits = storedEdits();
+    this.#page = page;
+    this.progress.edits = {};
     this.current = undefined;
     this.#sizes.disconnect();
     this.#sizes.observe(article);
@@ -44,11 +49,17 @@ export class Blocks {
       block.source.marks = block.source.marks.replaceAll("separate", "skip");
       if (!/shell|file/.test(kindOf(block.source))) return [];
       const panel = Object.assign(new Panel(block, this), { index, key: `${index}` });
+      this.progress.edits[panel.key] = edits.get(this.#nameOf(panel));
       block.root.after(panel.element);
+      if (block.button) block.button.onclick = () => this.act(panel, { action: "run" });
       return panel;
     });
     this.drawSoon();
-    return blocks.map(({ source }) => source);
+  }
+
+  /** @param {Panel} panel */
+  #nameOf(panel) {
+    return `${this.#page}\n${panel.block.source.text}`;
   }
 
   /**
@@ -68,6 +79,7 @@ export class Blocks {
    */
   edit(panel, text) {
     this.progress.edits[panel.key] = text;
+    storeEdit(this.#nameOf(panel), text);
     this.#draw();
   }
 
@@ -83,7 +95,11 @@ export class Blocks {
   }
 
   #draw() {
-    const next = this.panels[this.panels.findLastIndex((panel) => panel.hasRun) + 1];
+    // The block of a command in a sentence appears when it runs.
+    const isAside = (/** @type {Panel} */ panel) => "button" in panel.block;
+    for (const panel of this.panels.filter(isAside)) panel.block.root.hidden = !panel.hasRun && panel !== this.current;
+    const own = this.panels.filter((panel) => !isAside(panel));
+    const next = own[own.findLastIndex((panel) => panel.hasRun) + 1];
     this.panels.forEach((panel, at) => panel.render(at + 1, panel === next));
     for (const fit of this.panels.map((panel) => panel.measure())) fit();
     this.#onDraw();

@@ -48,8 +48,9 @@ class Rewriter {
     }
     const header = HEADER.exec(line)?.[1];
     if (header) this.#headers.push(indent);
-    const title = header ?? /^(?:<details[^>]*>\s*)?<summary>(.*)<\/summary>\s*$/.exec(line)?.[1];
-    if (title) return `#### ${/"(.+)"/.exec(title)?.[1] ?? title}`;
+    if (header) return `#### ${/"(.+)"/.exec(header)?.[1] ?? header}`;
+    // Without the empty line, the text after a summary would join its paragraph.
+    if (/<\/summary>\s*$/.test(line)) return `${line}\n`;
     if (line.startsWith(":::")) return line.replace(/^:+ *[\w-]*/, "");
     this.#openFence = /^[\d*+.) -]*(`{3,}(?=[^`]*$)|~{3,})/.exec(line)?.[1] ?? "";
     return line;

@@ -1,12 +1,16 @@
 // Rewrites the Hugo shortcodes of kubernetes.io as Markdown.
 
-import { fetchText, fileUrl } from "../embed/files.js";
+import { fileUrl } from "../embed/files.js";
+import { readText } from "./store.js";
 
 /** The release that Orrery simulates, which stands for the site's own. */
-const VERSION = "1.36";
+const MINOR = 36;
+const PATCH = 2;
+/** @type {Record<string, number>} The releases between it and the one that `skew` names. */
+const SKEWS = { prevMinorVersion: -1, oldestMinorVersion: -2, nextMinorVersion: 1 };
 /** The most samples and includes that one page downloads. */
 const FILES_MAX = 60;
-const SHORTCODE = /( *)\{\{[<%]-? *(\/?) *([\w-]+)((?:"[^"]*"|[^}"])*?)\/? *-?[>%]\}\}/g;
+const SHORTCODE = /( *)\{\{[<%]-? *(\/?) *([\w/-]+)((?:"[^"]*"|[^}"])*?)\/? *-?[>%]\}\}/g;
 const COMMENT = /\{\{[<%] *comment *[>%]\}\}[^]*?\{\{[<%] *\/comment *[>%]\}\}/g;
 /** @type {Record<string, string[]>} */
 const LABELS = {
@@ -36,6 +40,24 @@ function argument(text, name = "") {
 function fileOf(name, args) {
   if (name === "include") return `includes/${argument(args)}`;
   return /^(code_sample|codenew|code)$/.test(name) ? `examples/${argument(args, "file")}` : "";
+}
+
+/**
+ * Returns the version that a `skew` shortcode stands for.
+ * @param {string} args
+ */
+function skew(args) {
+  const [name, count, separator = "."] = args.replaceAll('"', "").trim().split(/\s+/);
+  if (name === "currentPatchVersion") return `1.${MINOR}.${PATCH}`;
+  const distance = name.endsWith("AddMinor") ? Number(count) : (SKEWS[name] ?? 0);
+  return `1${separator}${MINOR + distance}`;
+}
+
+/** @param {string} args */
+function featureState(args) {
+  const gate = argument(args, "feature_gate_name");
+  if (gate) return `**Feature gate:** \`${gate}\``;
+  return `**Feature state:** \`Kubernetes ${argument(args, "for_k8s_version") || `v1.${MINOR}`} [${argument(args, "state")}]\``;
 }
 
 class Expander {
@@ -83,7 +105,11 @@ class Expander {
     if (name === "highlight") return `\`\`\`${argument(args)}`;
     if (name === "heading") return this.#label(argument(args));
     if (name in LABELS) return `**${this.#label(name)}**`;
-    if (name === "skew" || name === "param") return name === "param" ? `v${VERSION}` : VERSION;
+    if (name === "skew") return skew(args);
+    if (name === "param") return `v1.${MINOR}`;
+    if (name === "feature-state") return featureState(args);
+    if (name === "figure") return `![${argument(args, "alt")}](${argument(args, "src")})\n\n${argument(args, "caption")}`;
+    if (name === "tutorials/module") return `- [${argument(args, "title")}](${argument(args, "path")})`;
     const shown = ["text", "term_id", "caption", "alt"].map((key) => argument(args, key));
     return shown.find(Boolean) ?? "";
   }
@@ -110,7 +136,7 @@ export async function expandShortcodes(source, top, language) {
   const paths = new Set([...text.matchAll(SHORTCODE)].map(([, , , name, args]) => fileOf(name, args)));
   const read = async (/** @type {string} */ path) => {
     for (const folder of new Set([language, "en"])) {
-      const found = await fetchText(fileUrl(`content/${folder}/${path}`, top));
+      const found = await readText(fileUrl(`content/${folder}/${path}`, top));
       if (found.text !== undefined) return expander.files.set(path, found.text);
     }
   };

@@ -16,9 +16,37 @@ const TEXTS = {
   all: ["Run all", "모두 실행"],
   counts: ["$ blocks passed", "블록 $ 통과"],
   noBlocks: ["This page has no block that can run.", "이 문서에는 실행할 수 있는 블록이 없습니다."],
-  noListing: [
-    "GitHub did not list the repository's files, perhaps because of its hourly limit. Commands can read files by name, but no folders.",
-    "GitHub에서 저장소의 파일 목록을 받지 못했습니다. 시간당 요청 한도 때문일 수 있습니다. 이름을 지정한 파일은 읽을 수 있지만 폴더는 읽지 못합니다.",
+  loadImages: ["Load the images from $ and other sites", "$ 등 다른 사이트의 이미지 불러오기"],
+  note: ["Note", "참고"],
+  tip: ["Tip", "팁"],
+  important: ["Important", "중요"],
+  warning: ["Warning", "경고"],
+  caution: ["Caution", "주의"],
+  solution: ["Solution", "풀이"],
+  files: ["Files", "파일"],
+  labs: ["Labs", "실습"],
+  intro: ["Introduction", "소개"],
+  step: ["Step $", "단계 $"],
+  steps: ["Steps", "단계"],
+  finish: ["End", "마무리"],
+  passed: ["passed", "통과"],
+  start: ["Start", "시작"],
+  next: ["Next", "다음"],
+  check: ["Check", "확인"],
+  checkAgain: ["Check again", "다시 확인"],
+  checks: ["$ checks have passed.", "확인 $ 통과"],
+  skipSetup: ["Skip it, and run the rest of the set-up", "건너뛰고 나머지 준비 실행"],
+  listing: ["the list of the repository's files", "저장소의 파일 목록"],
+  notLoaded: ["Orrery is waiting for $.", "아직 받지 못했습니다: $."],
+  without: ["Go on without it", "없이 계속"],
+  stored: [
+    "$ did not answer, so this is the copy from your last visit.",
+    "$에서 응답이 없어 지난번에 받아 둔 사본을 보여 줍니다.",
+  ],
+  openInTab: ["Open it in a new tab", "새 탭에서 열기"],
+  simulated: [
+    "This address exists only in the simulation. In the terminal, type: curl $",
+    "이 주소는 시뮬레이션 안에만 있습니다. 터미널에 입력하세요: curl $",
   ],
   invalid: ["$ is not an https address.", "https 주소가 아닙니다: $"],
   missing: ["$ has no such page, or it is private.", "$에 해당 문서가 없거나 비공개입니다."],
@@ -40,7 +68,12 @@ const TEXTS = {
 
 /** @typedef {keyof typeof TEXTS} TextKey */
 
+/** @param {string[]} texts In English and in Korean. */
+export function inLanguage(texts) {
+  return texts[document.documentElement.lang === "ko" ? 1 : 0];
+}
+
 /** @param {TextKey} key */
 export function say(key, argument = "") {
-  return TEXTS[key][document.documentElement.lang === "ko" ? 1 : 0].replace("$", () => argument);
+  return inLanguage(TEXTS[key]).replace("$", () => argument);
 }

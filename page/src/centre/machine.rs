@@ -10,7 +10,7 @@ use crate::text::t;
 use crate::widgets::IconButton;
 use orrery_i18n::dashboards;
 use orrery_ui_model::panel::Topic;
-use orrery_view::layout::WORK_HEIGHT;
+use orrery_view::layout::{TERMINAL_HEIGHT, WORK_HEIGHT};
 
 /// Where the panels stand.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -40,13 +40,16 @@ fn MachinePanels() -> impl IntoView {
     let drill = panel_memo(cx.to(), move || {
         cx.store.interactive.with(Option::is_none).then_some(Topic::Drill)
     });
-    let machine = panel_memo(cx.to(), || Some(Topic::Machine));
+    // The reader of a lab is always logged in, and needs the column for its text.
+    let is_reading = memo(move || cx.store.tutorial.is_reading());
+    let machine = panel_memo(cx.to(), move || (!is_reading.get()).then_some(Topic::Machine));
     let has_drill = memo(move || drill.with(|panel| !panel.blocks.is_empty()));
     let is_logged_in = memo(move || cx.store.shells.is_logged_in());
     for is_on in [has_drill, is_logged_in] {
         Effect::new(move || {
             if is_on.get() && !untrack(|| cx.mode.has_lesson()) {
-                cx.layout.fit_terminal(Some(WORK_HEIGHT));
+                let height = if is_reading.get_untracked() { TERMINAL_HEIGHT } else { WORK_HEIGHT };
+                cx.layout.fit_terminal(Some(height));
                 cx.layout.close_details();
             }
         });

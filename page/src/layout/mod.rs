@@ -104,6 +104,7 @@ pub fn Layout() -> impl IntoView {
             data-view=move || cx.centre.get().slug()
             data-walkthrough=flag(has_walkthrough.into())
             data-player=flag(has_player.into())
+            data-reading=flag(Signal::derive(move || store.tutorial.is_reading()))
             data-learn=flag(cx.learn.is_open.into())
             data-comparing=flag(is_comparing.into())
             style=move || format!("--left-w:{}px", left::width(layout))

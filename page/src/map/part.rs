@@ -52,7 +52,12 @@ pub(super) const fn focus_part(part: Part) -> focus::Part {
 
 /// Returns whether a program `acts` or is highlighted.
 pub(super) fn is_lit(cx: MapContext, part: Part, acts: Memo<bool>) -> Memo<bool> {
-    memo(move || acts.get() || cx.store.focus.with(|it| it.highlights(focus_part(part))))
+    let part = focus_part(part);
+    memo(move || {
+        acts.get()
+            || cx.store.focus.with(|it| it.highlights(part))
+            || cx.store.tutorial.named.get() == Some(part)
+    })
 }
 
 /// Returns whether something travels in this step, and none of it to or from this program.

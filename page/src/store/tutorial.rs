@@ -5,6 +5,7 @@ use std::sync::Arc;
 use leptos::prelude::*;
 
 use orrery_view::Bilingual;
+use orrery_view::focus::Part;
 use orrery_view::tutorial::{BlockView, Source, TutorialChange};
 
 #[derive(Clone, Copy, Default)]
@@ -13,6 +14,10 @@ pub struct TutorialStore {
     pub blocks: RwSignal<Vec<Arc<BlockView>>>,
     /// What is wrong with the set-up.
     pub error: RwSignal<Option<Bilingual>>,
+    /// The lab and its part shown, as JSON.
+    pub lab: RwSignal<Option<String>>,
+    /// The program whose name the reader points at in the text.
+    pub named: RwSignal<Option<Part>>,
     /// The page in the left column.
     pub source: RwSignal<Option<Source>>,
     /// The number of sessions with such a page that have opened.
@@ -36,11 +41,14 @@ impl TutorialStore {
                 }
             }),
             TutorialChange::Cleared => self.blocks.set(Vec::new()),
+            TutorialChange::Lab(json) => self.lab.set(Some(json)),
             TutorialChange::Error(error) => self.error.set(Some(error)),
             TutorialChange::Wanted(paths) => self.wanted.update(|all| all.extend(paths)),
             TutorialChange::Source(source) => {
                 self.openings.update(|count| *count += u32::from(source.is_some()));
                 self.source.set(source);
+                self.lab.set(None);
+                self.named.set(None);
             }
         }
     }

@@ -30,6 +30,11 @@ impl Tutorial {
                 self.emit("error", cx.lang.get().pick(&error).into());
             }
         });
+        Effect::new(move || {
+            if let Some(json) = cx.store.tutorial.lab.get() {
+                self.emit("lab", json.into());
+            }
+        });
         let wanted = cx.store.tutorial.wanted;
         Effect::new(move || {
             wanted.track();

@@ -17,6 +17,7 @@ use crate::widgets::{Button, ButtonKind, IconButton};
 use crate::workspace::Workspace;
 use orrery_i18n::{dock, layout, manual as texts};
 use orrery_ui_model::intent::Intent;
+use orrery_view::layout::{LEFT_WIDTH, READING_WIDTH};
 use orrery_view::library::is_tutorial;
 use orrery_view::tutorial::{Source, TEXT_BYTES_MAX, TutorialAction};
 
@@ -47,6 +48,7 @@ pub fn Reader(workspace: Workspace) -> impl IntoView {
     let has_failed = RwSignal::new(false);
     start_script(tutorial, host, has_failed);
     follow_editing(cx.to());
+    widen_column(cx.to());
     // The items of the menu of blocks read `tutorial`, which is disposed with the reader.
     on_cleanup(move || cx.menu.close());
     let shows_editor = cx.layout.wants_editor;
@@ -121,6 +123,18 @@ fn start_script(tutorial: Tutorial, host: NodeRef<Div>, has_failed: RwSignal<boo
             .and_then(|(it, element)| call(&it, "start", &[&element, &channel.port2()]));
         has_failed.try_set(started.is_none());
     });
+}
+
+/// Gives the column the width for reading, unless the user has chosen one.
+fn widen_column(cx: TutorialContext) {
+    let width = cx.layout.left_width;
+    let replace = move |old: f64, new: f64| {
+        if width.try_get_untracked() == Some(old) {
+            width.set(new);
+        }
+    };
+    replace(LEFT_WIDTH, READING_WIDTH);
+    on_cleanup(move || replace(READING_WIDTH, LEFT_WIDTH));
 }
 
 /// Shows the editor while a command waits for it, and the text again afterwards.

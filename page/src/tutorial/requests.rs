@@ -11,8 +11,9 @@ use crate::close_up::end_zoom;
 use crate::dom::get;
 use crate::embed::api::{number, text};
 use orrery_ui_model::intent::Intent;
+use orrery_view::focus::Part;
 use orrery_view::tutorial::{
-    BLOCKS_MAX, Block, Folder, LISTED_MAX, Source, TutorialAction, TutorialPage,
+    BLOCKS_MAX, Block, Folder, LISTED_MAX, LISTING, LabAction, Source, TutorialAction, TutorialPage,
 };
 
 /// How long a hidden frame runs after an action, so that the engine can report its block.
@@ -29,6 +30,24 @@ impl Tutorial {
                 let applies = field(request, "action")? == "apply";
                 TutorialAction::Save { block: block?, text: optional(request, "text")?, applies }
             }
+            "lab" => TutorialAction::Lab(LabAction::Open {
+                folder: field(request, "folder")?,
+                source: read_source(&get(request, "source"))?,
+            }),
+            "part" => TutorialAction::Lab(LabAction::Show(index(request, "part")?)),
+            "check" => TutorialAction::Lab(LabAction::Check),
+            "skip" => TutorialAction::Lab(LabAction::Skip),
+            "file" => {
+                let cx = self.cx();
+                cx.editor.files.open(field(request, "name")?.into(), field(request, "text")?);
+                cx.layout.wants_editor.set(true);
+                return Ok(());
+            }
+            "name" => {
+                let part = Part::named(&field(request, "part")?);
+                self.cx().store.tutorial.named.set(part);
+                return Ok(());
+            }
             "all" => TutorialAction::RunAll,
             "place" => TutorialAction::Place { block: block?, host: field(request, "host")? },
             "fill" => TutorialAction::Fill {
@@ -37,8 +56,12 @@ impl Tutorial {
             },
             "supply" => {
                 // A file that is too large counts as unreadable, so that its command goes on.
-                let text = optional(request, "text").unwrap_or_default();
-                TutorialAction::Supply { path: field(request, "path")?, text }
+                let path = field(request, "path")?;
+                let text = match path == LISTING {
+                    true => get(request, "text").as_string(),
+                    false => optional(request, "text").unwrap_or_default(),
+                };
+                TutorialAction::Supply { path, text }
             }
             "visit" => TutorialAction::Visit { block: block?, url: field(request, "url")? },
             "stop" => TutorialAction::Stop(block?),
@@ -62,8 +85,11 @@ impl Tutorial {
         let cx = self.cx();
         crate::story::interrupt(cx.to());
         cx.layout.close_details();
-        if matches!(action, TutorialAction::Page(_) | TutorialAction::Reset) {
+        if let TutorialAction::Page(_) | TutorialAction::Lab(_) | TutorialAction::Reset = action {
             cx.store.tutorial.error.set(None);
+        }
+        if let TutorialAction::Lab(LabAction::Open { source, .. }) = &action {
+            cx.store.tutorial.source.set(Some(source.clone()));
         }
         if let TutorialAction::Page(TutorialPage { source: source @ Some(_), .. }) = &action {
             cx.store.tutorial.source.set(source.clone());
@@ -99,12 +125,13 @@ fn read_page(request: &JsValue) -> Result<TutorialPage, String> {
     let listing = get(request, "listing").dyn_into::<Array>().ok();
     let listing =
         listing.map(|it| it.iter().take(LISTED_MAX).filter_map(|path| path.as_string()).collect());
+    let may_list = get(request, "mayList").is_truthy();
     let source = get(request, "source");
     let page = TutorialPage {
         id: field(request, "id")?,
         setup: field(request, "setup")?,
         blocks: list.iter().take(BLOCKS_MAX + 1).map(block).collect::<Result<_, _>>()?,
-        files: optional(request, "folder")?.map(|path| Folder { path, listing }),
+        files: optional(request, "folder")?.map(|path| Folder { path, listing, may_list }),
         source: source.is_object().then(|| read_source(&source)).transpose()?,
     };
     match page.excess() {

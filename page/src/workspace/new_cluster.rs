@@ -14,7 +14,7 @@ use crate::text::{label, t};
 use crate::widgets::segmented::{Choice, titled};
 use crate::widgets::{Button, ButtonKind, Modal, Number, Segmented, number};
 use orrery_i18n::{Texts, chrome, cluster, dashboards, overview, workspace};
-use orrery_view::document::{NewCluster, Provisioning};
+use orrery_view::document::{NewCluster, PRESETS, Provisioning};
 
 /// The master counts on offer.
 const MASTERS: [u8; 3] = [1, 3, 5];
@@ -74,6 +74,7 @@ pub fn NewClusterDialog(workspace: Workspace) -> impl IntoView {
         .map(|(at, (cpu, memory))| (at, Signal::stored(format!("{cpu} CPU, {memory} GiB"))));
     view! {
         <Modal title=label(&workspace::NEW_CLUSTER_TITLE)>
+            {presets(workspace)}
             {line(titled("masters", &cluster::MENU_MASTERS, MASTERS.map(count).into(), masters))}
             <Number
                 id="workers"
@@ -96,6 +97,24 @@ pub fn NewClusterDialog(workspace: Workspace) -> impl IntoView {
             </div>
         </Modal>
     }
+}
+
+/// Renders a button for each preset, which opens that cluster at once.
+fn presets(workspace: Workspace) -> AnyView {
+    let button = move |(name, title): (&'static str, &'static str)| {
+        let open = move |_| {
+            workspace.cx.dialog.set(None);
+            workspace.open_lesson(format!("cluster={name}"));
+        };
+        view! { <Button on_click=open>{title}</Button> }
+    };
+    view! {
+        <div class="dialog__presets" role="group" aria-label=t(&workspace::PRESETS)>
+            <span>{t(&workspace::PRESETS)}</span>
+            {PRESETS.map(button)}
+        </div>
+    }
+    .into_any()
 }
 
 /// Returns the number of workers whose cluster fits the memory that this tab can get: at most half

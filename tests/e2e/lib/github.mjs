@@ -30,6 +30,28 @@ ${shell("kubectl port-forward web 8080:80 &")}
 Open [localhost:8080](http://localhost:8080/).
 `,
   "two/pod.yaml": pod("db"),
+  "course/structure.json": '{"title": "Course", "items": [{"path": "tea", "title": "Brew tea"}]}',
+  "course/tea/index.json": JSON.stringify({
+    title: "Tea",
+    details: {
+      intro: { text: "intro.md", background: "setup.sh" },
+      steps: [{ title: "Repair the pod", text: "step.md", verify: "check.sh" }],
+    },
+    backend: { imageid: "kubernetes-kubeadm-2nodes" },
+  }),
+  "course/tea/intro.md": "The kubelet cannot start a pod.\n",
+  "course/tea/setup.sh": "kubectl run tea --image=nginx:9.99; sleep 20\n",
+  "course/tea/step.md": `Look at it with \`kubectl get pods\`{{exec}}.
+
+<details><summary>Solution</summary>
+
+\`\`\`
+kubectl set image pod/tea tea=nginx
+\`\`\`{{exec}}
+
+</details>
+`,
+  "course/tea/check.sh": "kubectl wait --for=condition=Ready pod/tea --timeout=15s\n",
 };
 
 /** @type {Record<string, string>} */
@@ -64,7 +86,7 @@ function bodyOf({ host, pathname }) {
  * Answers every https request of a page. The blog has the pages of `statuses`, and no CORS for others.
  * @param {import("playwright-core").Page} page
  * @param {string[]} requests Gets each address.
- * @param {Record<string, number>} [statuses] By the page's name.
+ * @param {Record<string, number>} [statuses] By the file's name. GitHub's files get them too.
  */
 export function standIn(page, requests, statuses = {}) {
   return page.route(/^https:/, (route) => {
@@ -75,6 +97,8 @@ export function standIn(page, requests, statuses = {}) {
       const status = statuses[url.pathname.slice(1)];
       return status ? route.fulfill({ status, headers }) : route.abort();
     }
+    const refusal = statuses[url.pathname.split("/").pop() ?? ""];
+    if (refusal) return route.fulfill({ status: refusal, headers });
     const body = bodyOf(url);
     return route.fulfill({ status: body === undefined ? 404 : 200, headers, body });
   });
