@@ -25,6 +25,7 @@ pub(crate) fn trials() -> Vec<Trial> {
         test("tutorials::mistakes_get_no_remedy", mistakes_get_no_remedy),
         test("tutorials::what_cannot_run_exits_with_2", what_cannot_run_exits_with_2),
         with_data("tutorials::both_formats_of_labs_run_whole", "labs", both_formats_run_whole),
+        test("tutorials::reported_pages_are_read_rightly", reported_pages_are_read_rightly),
         test("tutorials::a_lab_says_why_it_is_not_whole", a_lab_says_why_it_is_not_whole),
     ];
     if std::env::var_os("ORRERY_ALL").is_some() {
@@ -301,4 +302,30 @@ fn a_lab_says_why_it_is_not_whole() {
         ];
         expect(&dir_with("lab", &files), "lab", 1, &[expected]);
     }
+}
+
+fn reported_pages_are_read_rightly() {
+    let restarts = block("", "kubectl run brief --image=busybox:1.37 -- sleep 20")
+        + &with_output(
+            "kubectl get pod brief",
+            "NAME READY STATUS RESTARTS AGE\nbrief 1/1 Running 1 1m",
+        );
+    let excerpt = "Add this to `lab.yaml`:\n\n```yaml\ndata: {b: two}\n```\n".to_owned()
+        + &block("", "kubectl apply -f lab.yaml -o jsonpath='{.metadata.name} {.data.b}'");
+    let far_name = block("", "cat other.yaml || true")
+        + &format!("## Next\n\n```yaml\n{NAMESPACE}```\n")
+        + &block("", "test ! -e other.yaml");
+    let files = [
+        ("restarts.md", restarts.as_str()),
+        ("excerpt.md", &excerpt),
+        ("start/lab.yaml", &config_map("lab")),
+        ("far.md", &far_name),
+        ("flag.md", &block("", "kubectl run web --image=nginx --generator=run-pod/v1")),
+        ("html.md", "Type:\n\n    $ cat > a <<EOF\n    <div>\n    EOF\n    $ grep -x '<div>' a\n"),
+    ];
+    let dir = dir_with("reported", &files);
+    expect(&dir, "-v restarts.md", 0, &["Running   1 ("]);
+    expect(&dir, "-v excerpt.md", 0, &["lab two"]);
+    expect(&dir, "far.md html.md", 0, &["3 of 3", "1 of 1"]);
+    expect(&dir, "flag.md", 1, &["no flag --generator. An older kubectl may have had it."]);
 }

@@ -12,8 +12,9 @@ const SOURCE_DIRS: [&str; 4] = ["crates", "page/src", "src", "style"];
 /// The extensions of code and of Orrery's own formats.
 const CODE: [&str; 8] = [".case", ".css", ".js", ".md", ".mjs", ".rs", ".support", ".toml"];
 /// The data files that were written for Orrery.
-const OWN_DATA: [&str; 9] = [
+const OWN_DATA: [&str; 10] = [
     "crates/engine/cluster/src/addons/cloud-manager.yaml",
+    "crates/clients/helm/src/charts/addon.txt",
     "crates/clients/helm/src/charts/redis.txt",
     "crates/clients/helm/src/charts/web.txt",
     "crates/node/images/src/images/conventions.txt",

@@ -35,8 +35,8 @@ impl Terminal {
         (server == SERVER || Some(server) == self.clients.other_url()).then_some(config)
     }
 
-    /// Makes a copy of a master's kubeconfig the workstation's. Its context, cluster and user all get
-    /// one name, and its server a further URL.
+    /// Makes a copy of a master's kubeconfig the workstation's. Its context, cluster and user all
+    /// get one name, and its server a further URL.
     pub fn adopt_kubeconfig(&mut self, text: &str, name: &Str, url: &Str) {
         let Ok(mut config) = KubeConfig::read(text) else { return };
         for cluster in &mut config.clusters {

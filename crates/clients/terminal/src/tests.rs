@@ -446,7 +446,13 @@ fn type_over_ssh(lines: &[&str]) -> Fixture {
     let dirs = ["/", "/etc", "/root", "/tmp"].map(|path| (path.into(), Entry::dir()));
     let files = Files::with_entries(dirs.into_iter(), ROOT_HOME, ROOT);
     let env = ProcessEnv { hostname: "node-1".into(), ..ProcessEnv::default() };
-    fixture.terminal.add_host(RemoteMachine { id: HostId(3), env, files, servers: [].into() });
+    fixture.terminal.add_host(RemoteMachine {
+        id: HostId(3),
+        env,
+        files,
+        servers: [].into(),
+        absent_clients: Default::default(),
+    });
     fixture.handle(Input::Line("ssh node-1".into()));
     let request = fixture.terminal.take_host_requests().remove(0);
     assert_eq!((request.env_id, request.argv.join(" ").as_str()), (0, "ssh node-1"));

@@ -65,6 +65,9 @@ crate::texts! {
         "스태틱 파드의 이름에는 노드 이름이 붙으므로 여기서는 {name} 대신 {own}입니다.";
     misspelled_flag(name: &str, meant: &str) = "This command has no flag {name}. Did you mean {meant}?",
         "이 명령에는 {name} 플래그가 없습니다. {meant}의 오타인가요?";
+    unknown_flag(name: &str) = "This command has no flag {name}. An older kubectl may have had it.",
+        "이 명령에는 {name} 플래그가 없습니다. 예전 kubectl에만 있던 플래그일 수 있습니다.";
+    run_without(flag: &str) = "Run without {flag}", "{flag} 없이 다시 실행";
     misspelled_verb(name: &str, meant: &str) = "kubectl has no command {name}. Did you mean {meant}?",
         "kubectl에는 {name} 명령이 없습니다. {meant}의 오타인가요?";
     log_in_first(name: &str) =

@@ -13,6 +13,8 @@ const LINES_MAX: usize = 300;
 const LISTED_MAX: usize = 3;
 /// The age in seconds from which a pod on the page is no longer just starting.
 const SETTLED_AGE: u64 = 60;
+/// The age in seconds up to which the restarts of a pod on the page are part of the exercise.
+const EXERCISE_AGE: u64 = 600;
 /// The statuses that last. Those of one entry alternate, or mean the same.
 const STATUSES: [&str; 12] = [
     "Running",
@@ -92,6 +94,8 @@ struct Row<'a> {
     class: &'a str,
     is_ready: bool,
     is_settled: bool,
+    has_restarted: bool,
+    age: u64,
 }
 
 fn rows(output: &str) -> Vec<Row<'_>> {
@@ -130,6 +134,8 @@ fn row<'a>(cells: &[&'a str]) -> Option<Row<'a>> {
         class: class.unwrap_or(status),
         is_ready,
         is_settled: class.is_some() && (!may_pass && !has_restarted || age >= SETTLED_AGE),
+        has_restarted,
+        age,
     })
 }
 
@@ -163,6 +169,19 @@ fn contradiction(page: &str, own: &str) -> Option<(String, String)> {
     })
 }
 
+/// Returns the rows of the page whose pods have restarted, if their namesakes have yet to.
+fn awaited_restarts(page: &str, own: &str) -> Vec<String> {
+    let own = rows(own);
+    let is_awaited = |shown: &Row| {
+        let mut namesakes = own.iter().filter(|it| it.name == shown.name).peekable();
+        shown.has_restarted
+            && shown.age <= EXERCISE_AGE
+            && namesakes.peek().is_some()
+            && namesakes.all(|it| it.class == "Running" && !it.has_restarted)
+    };
+    rows(page).into_iter().filter(is_awaited).map(|it| it.text + " with restarts").collect()
+}
+
 /// Compares the output of a command that has succeeded. `may_refuse` if the API server could have
 /// refused it.
 pub(crate) fn compare(page: &str, own: &str, may_refuse: bool) -> Comparison {
@@ -173,6 +192,10 @@ pub(crate) fn compare(page: &str, own: &str, may_refuse: bool) -> Comparison {
     }
     if let Some((shown, own)) = contradiction(page, own) {
         return Comparison::Contradicts { shown, own };
+    }
+    let awaited = awaited_restarts(page, own);
+    if !awaited.is_empty() {
+        return Comparison::Differs { lines: awaited, is_early: true };
     }
     let own_lines: Vec<Vec<String>> = lines(own).map(masked).collect();
     let is_missing = |line: &&str| {

@@ -4,6 +4,8 @@
 const TAG_FENCE: &str = "~~~~~~~~";
 /// Elements that wrap Markdown. CommonMark would take a fence right below them for HTML.
 const WRAPPERS: [&str; 7] = ["div", "details", "summary", "p", "br", "Tabs", "TabItem"];
+/// An HTML block that begins with a comment ends with its line. A block of code must drop it.
+pub(super) const LINE_GUARD: &str = "<!--\t-->";
 
 pub(super) fn to_commonmark(source: &str) -> String {
     let lines: Vec<&str> = source.lines().collect();
@@ -87,8 +89,7 @@ impl Rewriter {
         let element = line.strip_prefix('<').unwrap_or_default().trim_start_matches('/');
         let name = element.split([' ', '>', '/']).next().unwrap_or_default();
         if WRAPPERS.contains(&name) && !line.contains("<pre") {
-            // An HTML block that begins with a comment ends with its line.
-            return format!("<!-- -->{line}");
+            return format!("{LINE_GUARD}{line}");
         }
         let item = line.trim_start_matches(|c: char| c.is_ascii_digit() || "-*+.) ".contains(c));
         self.open_fence = fence(item).map(str::to_owned);

@@ -45,7 +45,7 @@ pub(super) fn read(source: &str) -> Document {
                 reader.last_end = line_ends.partition_point(|end| end + 1 < range.end) + 1;
             }
             Event::Text(text) | Event::Code(text) => match &mut code {
-                Some(code) => code.push_str(&text),
+                Some(code) => code.push_str(&text.replace(super::dialects::LINE_GUARD, "")),
                 None => reader.text(&text, line),
             },
             Event::Start(Tag::HtmlBlock) | Event::InlineHtml(_) => {

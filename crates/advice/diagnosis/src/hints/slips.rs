@@ -84,7 +84,7 @@ fn arguments(line: &str) -> Vec<&str> {
     words.take_while(|it| !matches!(*it, "--" | "|" | "&&" | ";")).collect()
 }
 
-/// Returns the hint for a long flag that is nearly one of its command's.
+/// Returns the hint for a long flag that is nearly one of its command's, or else is none at all.
 fn of_flag(line: &str) -> Option<RunHint> {
     let arguments = arguments(line);
     let plain = arguments.iter().skip_while(|it| it.starts_with('-'));
@@ -94,7 +94,7 @@ fn of_flag(line: &str) -> Option<RunHint> {
         Ok(ResolvedCommand::Command(invocation)) => invocation.command.flags,
         _ => &[],
     };
-    arguments.iter().find_map(|word| {
+    let misspelled = arguments.iter().find_map(|word| {
         let typed = word.split('=').next()?;
         let name = typed.strip_prefix('-')?.trim_start_matches('-');
         let is_known = typed.starts_with("--") && flags::find(tables, name).is_some();
@@ -102,7 +102,24 @@ fn of_flag(line: &str) -> Option<RunHint> {
         let meant = format!("--{}", all.find(|flag| is_slip(name, flag.name))?.name);
         let text = texts::misspelled_flag(typed, &meant);
         Some(corrected(&text, line, word, &word.replacen(typed, &meant, 1)))
-    })
+    });
+    // Without a `=`, the next word may be the flag's value, and nothing says whether it is.
+    let unknown = |word: &&str| {
+        let (typed, _) = word.split_once('=')?;
+        let name = typed.strip_prefix("--").filter(|_| !tables.is_empty())?;
+        flags::find(tables, name).is_none().then(|| without_flag(line, word, typed))
+    };
+    misspelled.or_else(|| arguments.iter().find_map(unknown))
+}
+
+/// Returns the hint for a flag that an older kubectl may have had. `word` is the flag and its value.
+fn without_flag(line: &str, word: &str, flag: &str) -> RunHint {
+    let hint = RunHint::plain(HintKind::Slip, &texts::unknown_flag(flag));
+    // A quoted value may go on in the next word.
+    if word.contains(['"', '\'']) || line.matches(word).count() != 1 {
+        return hint;
+    }
+    hint.with_button(&texts::run_without(flag), line.replacen(&format!(" {word}"), "", 1))
 }
 
 /// Returns the hint for `kubectl exec POD COMMAND`, which old tutorials write.

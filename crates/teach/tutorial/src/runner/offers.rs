@@ -100,7 +100,11 @@ impl Offer {
     }
 }
 
-/// A server that has every kind, since the command's own error tells of a missing one.
+fn is_built_in(kind: &str) -> bool {
+    Resource::served().any(|it| it.info().kind == kind)
+}
+
+/// A server that has every custom kind, since the command's own error tells of a missing one.
 struct AnyKind;
 
 impl Live for AnyKind {}
@@ -110,8 +114,8 @@ impl Server for AnyKind {
         Offline.dry_run(objects)
     }
 
-    fn serves(&self, _: &str, _: &str) -> bool {
-        true
+    fn serves(&self, _: &str, kind: &str) -> bool {
+        !is_built_in(kind)
     }
 }
 
@@ -198,8 +202,8 @@ impl Runner {
         let mut all = entry.past_review(session).map(|it| it.offers.clone()).unwrap_or_default();
         all.extend(self.machine(entry, session));
         if entry.past_end(session).is_some_and(|it| it.reading.outcome == Some(Outcome::NotSaved)) {
-            let (text, label) =
-                (texts::would_overwrite(&entry.file), texts::overwrite(&entry.file));
+            let text = texts::would_overwrite(&entry.file);
+            let label = texts::overwrite(&entry.file);
             all.push(Offer::new(entry, text, label, Action::Overwrite));
         }
         let hints = entry.terminal_run(session).map(|run| hints::of_run(session.cluster(), run));
@@ -254,9 +258,7 @@ impl Runner {
                 let name = format!("{prefix}{}", mention.path);
                 // An unknown kind that is built in has a version that was removed.
                 let is_refused = results.failures().iter().any(|it| match &it.cause {
-                    Cause::UnknownKind { kind, .. } => {
-                        Resource::named(&kind.to_lowercase()).is_some()
-                    }
+                    Cause::UnknownKind { kind, .. } => is_built_in(kind),
                     _ => true,
                 });
                 all.extend(match session.cluster().terminal().file(&name) {

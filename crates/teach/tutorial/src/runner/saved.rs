@@ -7,8 +7,8 @@
 //! it has ended, its `outcome` and `output`. `file` is the file that it saved, and each `remedy`
 //! one that it took. `helper` marks a command that Orrery added, and `superseded` a replaced try.
 //!
-//! `progress lab` has the index of the part that is `shown`, and `lenient` once the reader has skipped
-//! a failed set-up. `progress attempt` is a run of the lab's scripts.
+//! `progress lab` has the index of the part that is `shown`, and `lenient` once the reader has
+//! skipped a failed set-up. `progress attempt` is a run of the lab's scripts.
 
 use orrery_cluster::{Session, Time};
 use orrery_scenario::{escape_token, unescape};

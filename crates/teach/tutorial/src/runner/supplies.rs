@@ -3,8 +3,11 @@
 use orrery_cluster::{Command, Session};
 use orrery_images::base_name;
 use orrery_terminal::ShellView;
+use orrery_userland::files::absolute_path;
 
 use super::{Plan, Runner};
+use crate::author_files::{Access, Mention};
+use crate::kind::is_manifest;
 
 /// Returns what precedes the paths of a shell's files in their names.
 pub(super) fn prefix(shell: ShellView<'_>) -> String {
@@ -55,6 +58,22 @@ impl Runner {
             });
         }
         true
+    }
+
+    /// Lets an excerpt find the file that it changes, if the repository has that in another folder.
+    pub(super) fn link_excerpt(&mut self, command: &Command, session: &Session) {
+        let Command::Write { name, text } = command else { return };
+        let terminal = session.cluster().terminal();
+        let shell = terminal.selected();
+        if is_manifest(text) || terminal.file(&shell.file_name(name)).is_some() {
+            return;
+        }
+        let [home, cwd] = shell.directories();
+        let path = absolute_path(cwd, name);
+        let mention = Mention { word: name.clone(), path, access: Access::Files };
+        if let Some(source) = self.files.elsewhere(&mention, home) {
+            self.files.link(&mention.path, &source);
+        }
     }
 
     /// Returns the text of the file block nearest to the running one that has an address's name.

@@ -252,6 +252,7 @@ impl Runner {
                 if session.cluster().terminal().selected().is_occupied() {
                     self.open_copy(session);
                 }
+                self.link_excerpt(&job.steps[job.started].command, session);
                 let is_guess =
                     self.block_of(job.key).is_some_and(|it| self.outlines[it].is_name_guessed);
                 if !self.write_files_for(&read_by(&job.steps[job.started], is_guess), session) {

@@ -33,7 +33,7 @@ impl Refusal {
     }
 }
 
-/// Returns the message, if a program declined something or the command needs another project's part.
+/// Returns the message, if a program declined something or needs another project's part.
 pub(super) fn limit(results: &Results) -> Option<String> {
     let declined = results.declined().first().map(ToString::to_string);
     let program = results.missing_programs().iter().find(|it| is_authors_program(it));

@@ -61,10 +61,6 @@ fn a_failed_check_has_its_output_and_its_cause_and_a_passed_one_is_kept() {
     reader.in_lab(LabAction::Show(2));
 
     let saved = reader.host.save(&Workspace::default(), OpenAt::Resume).hash;
-    if orrery_testkit::is_rewriting() && include_str!("saved-lab.link").is_empty() {
-        let path = concat!(env!("CARGO_MANIFEST_DIR"), "/src/tests/tutorial/saved-lab.link");
-        std::fs::write(path, &saved).unwrap();
-    }
     assert_resumes(saved);
 }
 

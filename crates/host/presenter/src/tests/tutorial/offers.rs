@@ -180,3 +180,13 @@ fn a_reader_who_is_too_early_gets_the_state_that_the_page_shows() {
     reader.run(0);
     check(&reader.run(1), Done, "Running");
 }
+
+#[test]
+fn a_removed_flag_can_be_dropped() {
+    let mut reader =
+        Reader::new(&["kubectl run a --generator=run-pod/v1 --image=nginx -l side=front"]);
+    assert_eq!(reader.run(0).choices[0][0], "Run without --generator");
+    let view = reader.choose(0, 0);
+    check(&view, Done, "pod/a created");
+    assert_eq!(view.notes[0][0], "Orrery ran: kubectl run a --image=nginx -l side=front");
+}

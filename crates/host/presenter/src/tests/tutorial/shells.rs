@@ -88,12 +88,12 @@ fn a_block_waits_for_its_editor_and_for_input() {
 
 #[test]
 fn no_event_quotes_the_query_for_an_exit_code() {
-    use crate::command_events::{command_event, is_code_query, run_event};
+    use crate::command_events::{command_event, is_tutorials_own, run_event};
 
     let mut reader = Reader::new(&[&format!("{POD}\nkubectl exec -it box -- sh\nls /none")]);
     reader.run(0);
     let session = &reader.host.session;
-    let query = &session.done().iter().find(|it| is_code_query(&it.command)).unwrap().command;
+    let query = &session.done().iter().find(|it| is_tutorials_own(&it.command)).unwrap().command;
     let topology = session.cluster().topology();
     let events = [command_event(query, topology), run_event(session.run_of(query).unwrap())];
     assert!(!format!("{events:?}").contains("code=$?"), "{events:?}");

@@ -118,8 +118,8 @@ impl Checker {
         self.collect_hints();
     }
 
-    /// Lets the runner work until it is idle. Returns the unknown images that were probed, each with
-    /// the key of the block after which that was first so.
+    /// Lets the runner work until it is idle. Returns the unknown images that were probed, each
+    /// with the key of the block after which that was first so.
     fn drive(&mut self, supplies: &Supplies<'_>) -> BTreeMap<String, u64> {
         let mut assumed = BTreeMap::new();
         while self.runner.has_work() {

@@ -1,8 +1,8 @@
 //! One run of a lab's scripts: when it counts as ended, and how it has ended.
 //!
-//! In a saved session it is a `progress attempt` line, with its `task`, its `part`, `at=BRANCH/INDEX`
-//! and the numbers of its `hidden` and `typed` runs. Once it has ended, the line has `after`,
-//! `time`, `output`, and perhaps `code` and one of `download` and `unsimulated`.
+//! In a saved session it is a `progress attempt` line, with its `task`, its `part`,
+//! `at=BRANCH/INDEX` and the numbers of its `hidden` and `typed` runs. Once it has ended, the line
+//! has `after`, `time`, `output`, and perhaps `code` and one of `download` and `unsimulated`.
 
 use std::time::Duration;
 
