@@ -2424,6 +2424,13 @@ Object.assign(globalThis, {
       ],
       map: "3.3.0.0.0.0",
     },
+    "local-path": {
+      title: [
+        "local-path-provisioner: volumes in a node's folder",
+        "local-path-provisioner: 노드의 폴더를 볼륨으로 제공",
+      ],
+      map: "3.3.0.0.0.0",
+    },
     "metallb": {
       title: [
         "MetalLB: external IPs for LoadBalancer Services",

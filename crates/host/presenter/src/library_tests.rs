@@ -70,6 +70,7 @@ fn scripts_install_every_addon_as_it_is_in_the_library() {
         "pod-network-installed",
         "calico-installed",
         "storage-installed",
+        "local-path-installed",
         "autoscaler-follows-load",
         "addons-installed",
         "website-operator",

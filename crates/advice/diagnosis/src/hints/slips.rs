@@ -106,13 +106,16 @@ fn of_flag(line: &str) -> Option<RunHint> {
     // Without a `=`, the next word may be the flag's value, and nothing says whether it is.
     let unknown = |word: &&str| {
         let (typed, _) = word.split_once('=')?;
-        let name = typed.strip_prefix("--").filter(|_| !tables.is_empty())?;
-        flags::find(tables, name).is_none().then(|| without_flag(line, word, typed))
+        let name = typed.strip_prefix("--")?;
+        let others: Vec<String> =
+            arguments.iter().filter(|it| *it != word).map(|it| (*it).into()).collect();
+        let Ok(ResolvedCommand::Command(rest)) = command::find(&others) else { return None };
+        flags::find(rest.command.flags, name).is_none().then(|| without_flag(line, word, typed))
     };
     misspelled.or_else(|| arguments.iter().find_map(unknown))
 }
 
-/// Returns the hint for a flag that an older kubectl may have had. `word` is the flag and its value.
+/// Returns the hint for a flag that an older kubectl may have had. `word` has its value too.
 fn without_flag(line: &str, word: &str, flag: &str) -> RunHint {
     let hint = RunHint::plain(HintKind::Slip, &texts::unknown_flag(flag));
     // A quoted value may go on in the next word.

@@ -55,7 +55,6 @@ impl Remedies {
         let target = Target::Diagnosis { subject: subject.clone(), cause, needs, lang: ctx.lang };
         let provide = ctx.format(orrery_i18n::application::PROVIDE);
         let mut has_list_failed = false;
-        let mut is_list_awaited = false;
         let mut caveat = None;
         found.remedies.retain(|(label, remedy)| {
             let (examples, line) = match remedy {
@@ -71,20 +70,16 @@ impl Remedies {
             };
             let verdict = self.verdict(ctx, &subject, label, &due);
             self.is_awaited |= verdict.is_none();
-            is_list_awaited |= verdict.is_none() && *label == provide;
             has_list_failed |= verdict == Some(Verdict::Fails) && *label == provide;
             if let Some(message) = verdict.and_then(|it| it.caveat(label)) {
                 caveat = Some(ctx.format(message));
             }
             verdict.is_some_and(|it| it != Verdict::Fails)
         });
-        // The text of a list of needs only introduces its own button.
-        if (has_list_failed || is_list_awaited) && !found.placeholders.is_empty() {
-            found.fix.clear();
-        }
         let Some(caveat) = caveat else { return };
-        if has_list_failed {
-            found.placeholders.clear();
+        // The text of a list of needs only introduces its own button.
+        if has_list_failed && !std::mem::take(&mut found.placeholders).is_empty() {
+            found.fix.clear();
         }
         found.fix = format!("{} {caveat}", found.fix).trim_start().to_owned();
     }
