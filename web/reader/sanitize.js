@@ -16,7 +16,9 @@ const OWN_CLASS = /^(language-[\w+-]*|key|comment|table)$/;
 /** @param {string} html */
 export function sanitize(html) {
   const options = { ALLOWED_TAGS: TAGS, ALLOWED_ATTR: ATTRIBUTES, ALLOW_DATA_ATTR: false, ALLOW_ARIA_ATTR: false };
-  const fragment = DOMPurify.sanitize(html, { ...options, RETURN_DOM_FRAGMENT: true }) ?? new DocumentFragment();
+  // A browser reports a handler as a breach of the content security policy even while it only parses it.
+  const quiet = html.replace(/<[a-z][^<>]*>/gi, (tag) => tag.replace(/\son(?=\w+\s*=)/gi, " not-on"));
+  const fragment = DOMPurify.sanitize(quiet, { ...options, RETURN_DOM_FRAGMENT: true }) ?? new DocumentFragment();
   for (const element of fragment.querySelectorAll("[class]")) {
     if (!OWN_CLASS.test(element.className)) element.removeAttribute("class");
   }
