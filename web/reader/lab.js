@@ -70,12 +70,15 @@ export function placeBlocks(article, sources) {
 /**
  * @param {HTMLElement} box
  * @param {Notice} notice
+ * @param {boolean} [isFolded] The output of a set-up may give the lab's puzzle away.
  */
-function addNotice(box, { sentence, diagnosis, output }) {
+function addNotice(box, { sentence, diagnosis, output }, isFolded) {
   addChild(box, "strong").textContent = inLanguage(sentence);
   if (diagnosis) addChild(box, "p").textContent = inLanguage(diagnosis);
   if (!output.trim()) return;
-  const pre = Object.assign(addChild(box, "pre"), { textContent: output.trim(), tabIndex: 0 });
+  const parent = isFolded ? addChild(box, "details") : box;
+  if (isFolded) addChild(parent, "summary").textContent = say("output");
+  const pre = Object.assign(addChild(parent, "pre"), { textContent: output.trim(), tabIndex: 0 });
   pre.scrollTop = pre.scrollHeight;
 }
 
@@ -124,7 +127,7 @@ export class LabFrame {
     this.#heading.append(" ", part.title || (part.kind === "intro" ? lab.title : ""));
     setText(this.#notes, shown === 0 ? lab.notes.map(inLanguage).join("\n") : "");
     this.#setup.replaceChildren();
-    if (lab.setup) addNotice(this.#setup, lab.setup);
+    if (lab.setup) addNotice(this.#setup, lab.setup, true);
     if (lab.maySkip) addButton(this.#setup, say("skipSetup"), () => this.#send({ action: "skip" }));
     this.#drawFoot(lab);
   }

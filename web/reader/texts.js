@@ -35,6 +35,7 @@ const TEXTS = {
   check: ["Check", "확인"],
   checkAgain: ["Check again", "다시 확인"],
   checks: ["$ checks have passed.", "확인 $ 통과"],
+  output: ["Its output", "출력 보기"],
   skipSetup: ["Skip it, and run the rest of the set-up", "건너뛰고 나머지 준비 실행"],
   listing: ["the list of the repository's files", "저장소의 파일 목록"],
   notLoaded: ["Orrery is waiting for $.", "아직 받지 못했습니다: $."],

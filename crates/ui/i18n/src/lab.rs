@@ -46,5 +46,6 @@ crate::texts! {
         "준비 스크립트가 다음 주소를 내려받지 못했습니다: {url}";
     setup_not_simulated(what: &str) = "Part of the set-up is not simulated: {what}",
         "준비 스크립트에 시뮬레이션하지 않는 부분이 있습니다: {what}";
-    about_object(object: &str, cause: &str) = "{object}: {cause}", "{object}: {cause}";
+    about_object(object: &str, cause: &str) = "Orrery sees a fault in {object}: {cause}",
+        "{object}에서 발견한 문제: {cause}";
 }

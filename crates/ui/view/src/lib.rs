@@ -41,6 +41,7 @@ pub mod download;
 pub mod draft;
 pub mod editor;
 pub mod embed;
+pub mod escapes;
 pub mod exam;
 pub mod flight;
 pub mod float;

@@ -22,6 +22,7 @@ use orrery_ui_model::shells::{
     ApplyResult, FIRST_SHELL, SHELL_COUNT, ShellInput, ShellList, ShellTab,
 };
 use orrery_view::editor::FileView;
+use orrery_view::escapes::without_escapes;
 use orrery_view::subject::Subject;
 
 use super::activity;
@@ -397,7 +398,7 @@ fn line_view(line: &terminal::Line, command: &dyn Fn() -> Option<u32>) -> Line {
     let mut at = 0;
     let mut push = |text: &str, link| {
         if !text.is_empty() {
-            pieces.push(Piece { text: SmolStr::from(text), link });
+            pieces.push(Piece { text: SmolStr::from(without_escapes(text)), link });
         }
     };
     for link in line.text.links() {

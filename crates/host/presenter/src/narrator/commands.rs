@@ -8,6 +8,7 @@ use orrery_apiserver::{self as apiserver, CompletedRequest};
 use orrery_cluster::{Command, Component, PayloadSummary, Record, Summary, Writer};
 use orrery_i18n::shorten;
 use orrery_terminal::{self as terminal, Run, RunState};
+use orrery_tutorial::runner::CODE_QUERY;
 use orrery_view::beat::BeatKind;
 use orrery_view::player::is_reading;
 use orrery_view::story::{ActivityEvent, Actor, Fault};
@@ -17,7 +18,7 @@ use super::act::{Act, Action, Named};
 use super::census::{named, stored, workload_of};
 use super::thread::{Query, Root, Thread};
 use super::{Narrator, Reading, ThreadKey};
-use crate::command_events::{brief_line, command_event, is_tutorials_own};
+use crate::command_events::{brief_line, command_event};
 use crate::events::writing_actor;
 use crate::inspector::shells::shell_behind;
 use crate::names::{address_location, object_id};
@@ -38,7 +39,7 @@ impl Narrator {
             | Command::Interrupt
             | Command::Profile { .. }
             | Command::Shell(_) => return,
-            _ if is_tutorials_own(command) => return,
+            Command::Type { line } if line == CODE_QUERY => return,
             Command::Type { line } => Root::Line(program_of(line)),
             _ => Root::Command(command_event(command, it.topology())),
         };

@@ -8,6 +8,7 @@ use orrery_cluster::{Cluster, Session};
 use orrery_diagnosis::ObjectRef;
 use orrery_i18n::{Bilingual, in_each};
 use orrery_sim::{Duration, RecordId, Time};
+use orrery_tutorial::runner::own_purpose;
 use orrery_view::beat::{Beat, BeatKind, Motion};
 use orrery_view::story::{Narration, Sentence};
 use orrery_view::subject::{ObjectId, Subject};
@@ -106,6 +107,8 @@ impl Live {
         let found = self.narrator.as_ref().and_then(|it| it.latest_at(position));
         // A command that the session has yet to apply may have this position too.
         let found = found.filter(|(thread, _)| thread.begin.record < cluster.next_record());
+        // A story is told as the user's, and a lab's scripts are not.
+        let found = found.filter(|(thread, _)| own_purpose(&thread.line).is_none());
         let Some((thread, at)) = found else { return self.latest = None };
         let is_over = thread.latest().is_none_or(|act| act.place.position <= position);
         let inputs = (thread.begin.record, thread.version, (!is_over).then_some(position));

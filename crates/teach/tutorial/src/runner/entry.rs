@@ -8,6 +8,7 @@ use std::time::Duration;
 
 use orrery_cluster::{IssuedCommand, Session, Time};
 use orrery_terminal::{Run, RunState, ShellView, Stream};
+use orrery_view::escapes::without_escapes;
 
 use super::review::Review;
 use super::{Remedy, lines, unsimulated};
@@ -219,7 +220,7 @@ impl Entry {
         let results = self.terminal_run(session).map(|run| &*run.results);
         let has_failure = results.is_some_and(|it| !it.failures().is_empty());
         let outcome = match outcome {
-            Some(_) if results.and_then(unsimulated::limit).is_some() => {
+            Some(_) if results.is_some_and(|it| unsimulated::limits(it).next().is_some()) => {
                 Some(Outcome::NotSimulated)
             }
             // A background command gives no exit code.
@@ -249,7 +250,7 @@ impl Entry {
             }
             let is_hint = shell.hint_at(number).is_some();
             let target = if is_hint { &mut reading.hints } else { &mut reading.output };
-            target.extend([text, "\n"]);
+            target.extend([&without_escapes(text), "\n"]);
         }
         // The lines of a query for the exit code may have pushed out two more.
         reading.is_cut = cut(&mut reading.output) || count + 2 >= orrery_terminal::LINES_MAX;

@@ -29,15 +29,15 @@ pub enum Refusal {
 impl Refusal {
     pub(super) fn of(results: &Results) -> Option<Self> {
         let download = results.failed_downloads().first().map(|it| Self::Download(it.to_string()));
-        download.or_else(|| limit(results).map(Self::NotSimulated))
+        download.or_else(|| limits(results).next().map(Self::NotSimulated))
     }
 }
 
-/// Returns the message, if a program declined something or needs another project's part.
-pub(super) fn limit(results: &Results) -> Option<String> {
-    let declined = results.declined().first().map(ToString::to_string);
-    let program = results.missing_programs().iter().find(|it| is_authors_program(it));
-    let part = results.failures().iter().find(|failure| match &failure.cause {
+/// Returns a message for each thing that a program declined, or that is another project's part.
+pub(super) fn limits(results: &Results) -> impl Iterator<Item = String> {
+    let declined = results.declined().iter().map(ToString::to_string);
+    let programs = results.missing_programs().iter().filter(|it| is_authors_program(it));
+    let parts = results.failures().iter().filter(|failure| match &failure.cause {
         Cause::UnknownKind { api_version, .. } => {
             api_version.split(['.', '/']).any(|label| is_listed(PROJECTS, label))
         }
@@ -45,15 +45,15 @@ pub(super) fn limit(results: &Results) -> Option<String> {
         _ => false,
     });
     declined
-        .or_else(|| program.map(|it| format!("{}: command not found", it.name)))
-        .or_else(|| part?.text.lines().next().map(str::to_owned))
+        .chain(programs.map(|it| format!("{}: command not found", it.name)))
+        .chain(parts.filter_map(|it| it.text.lines().next().map(str::to_owned)))
 }
 
 /// Returns whether a missing program is one that the author's machine may have.
 fn is_authors_program(program: &MissingProgram) -> bool {
     let name = &program.name;
     name.starts_with(|c: char| c.is_ascii_lowercase())
-        && name.chars().all(|c| c.is_ascii_alphanumeric() || "-._".contains(c))
+        && name.chars().all(|c| c.is_ascii_lowercase() || c.is_ascii_digit() || "-._".contains(c))
         && !is_listed(NODE_PACKAGES, name)
         && meant_command(program).is_none()
 }

@@ -52,7 +52,7 @@ fn a_failed_check_has_its_output_and_its_cause_and_a_passed_one_is_kept() {
     assert_eq!(reader.check_state(), "failed");
     assert!(reader.lab.at("check").at("output").text().starts_with("looking\n"));
     let diagnosis = reader.sentence("check", "diagnosis");
-    assert!(diagnosis.starts_with("pod/tea: ") && diagnosis.contains("9.99"), "{diagnosis}");
+    assert!(diagnosis.contains("pod/tea: ") && diagnosis.contains("9.99"), "{diagnosis}");
 
     check(&reader.run(0), Done, "pod/tea image updated");
     reader.in_lab(LabAction::Check);

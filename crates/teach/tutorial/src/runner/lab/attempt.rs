@@ -7,15 +7,17 @@
 use std::time::Duration;
 
 use orrery_cluster::{Command, Session, Time};
+use orrery_i18n::{in_both, lab as texts};
 use orrery_scenario::{escape_token, unescape};
 use orrery_terminal::{Run, RunState, ShellAction};
 use orrery_view::Bilingual;
+use orrery_view::escapes::without_escapes;
 
 use super::{Task, view};
 use crate::runner::entry::{Anchor, cut};
 use crate::runner::saved::{anchor, field};
 use crate::runner::shells::execute_in;
-use crate::runner::unsimulated::Refusal;
+use crate::runner::unsimulated::{Refusal, limits};
 
 /// The simulated time that a check and a set-up may take. A connection times out after 130 s.
 pub(super) const CHECK_TIME: Duration = Duration::from_secs(140);
@@ -33,7 +35,8 @@ pub struct Report {
     /// What the simulation could not do for it, whatever its exit code.
     pub refusal: Option<Refusal>,
     pub output: String,
-    /// After a failed check: what is wrong in the cluster.
+    /// After a failed check: what is wrong in the cluster. After a set-up with a failed download:
+    /// what was not simulated besides.
     pub diagnosis: Option<Bilingual>,
 }
 
@@ -105,8 +108,8 @@ impl Attempt {
             return false;
         }
         let runs = || [self.hidden, self.typed].into_iter().filter_map(|it| run_of(it, session));
-        let mut output: String =
-            runs().map(|it| session.cluster().terminal().output_of(it)).collect();
+        let printed: String = runs().map(|it| session.cluster().terminal().output_of(it)).collect();
+        let mut output = without_escapes(&printed).into_owned();
         cut(&mut output);
         let mut report = Report {
             code: failure.or(hidden.and(typed)),
@@ -116,6 +119,11 @@ impl Attempt {
         };
         if is_check && report.code != Some(0) {
             report.diagnosis = runs().next().and_then(|run| view::diagnose(&run.results, session));
+        } else if let Some(Refusal::Download(url)) = &report.refusal {
+            let mut limits = runs().flat_map(|run| limits(&run.results));
+            // kubectl declines the address that it could not download.
+            let other = limits.find(|message| !message.contains(url.as_str()));
+            report.diagnosis = other.map(|it| in_both(texts::setup_not_simulated(&it)));
         }
         self.release_shells(typed.is_none(), session);
         self.end = Some(End { after: Anchor::latest(session), time: now, report });

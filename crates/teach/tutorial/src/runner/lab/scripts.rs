@@ -53,10 +53,11 @@ pub(super) fn start(task: Task, lab: &Lab, is_lenient: bool, session: &mut Sessi
     attempt
 }
 
-/// Returns what a line did, if the runner has typed it for a script that the reader does not see.
+/// Returns what a line did, if it starts one of a lab's scripts.
 pub(crate) fn purpose_of(line: &str) -> Option<Texts> {
-    let (_, command) = line.strip_prefix("ssh ")?.split_once(" 'bash ")?;
-    let name = command.strip_prefix(FOLDER)?.strip_suffix(".sh < /dev/null'")?;
+    let hidden = || line.strip_prefix("ssh ")?.split_once(" 'bash ").map(|it| it.1);
+    let path = line.strip_prefix("source ").or(line.strip_prefix("bash ")).or_else(hidden)?;
+    let name = path.strip_prefix(FOLDER)?;
     Some(if name.starts_with("/check-") { texts::RAN_CHECK } else { texts::RAN_SETUP })
 }
 

@@ -16,14 +16,6 @@ use crate::runner::Runner;
 use crate::runner::settling::objects;
 use crate::runner::unsimulated::Refusal;
 
-/// The kinds whose faults may explain a failed check, if it has read no faulty object itself.
-const SUSPECTS: [Resource; 5] = [
-    Resource::NODES,
-    Resource::DEPLOYMENTS,
-    Resource::PODS,
-    Resource::PERSISTENTVOLUMECLAIMS,
-    Resource::SERVICES,
-];
 /// Maximum number of objects that are diagnosed for one check.
 const SUSPECTS_MAX: usize = 300;
 
@@ -62,18 +54,22 @@ pub struct LabView {
     pub check: Option<Notice>,
 }
 
-/// Returns the first fault of an object that a check has read, or else of any other.
+/// Returns the first fault of an object that a check has read, or else of a node. Other faults
+/// would be taken for the check's reason, and so would any beside an object that is missing.
 pub(super) fn diagnose(results: &Results, session: &Session) -> Option<Bilingual> {
+    if results.failures().iter().any(|it| it.not_found().is_some()) {
+        return None;
+    }
     let cluster = session.cluster();
     let context = |lang: Lang| Context { cluster, session: Some(session), lang, is_brief: true };
     let present =
         |read: &Object| context(Lang::En).get(read.resource(), read.namespace(), read.name());
     let read = results.reads().iter().filter_map(|it| present(&it.object));
-    let others = SUSPECTS.into_iter().flat_map(|kind| objects(cluster, kind));
+    let nodes = objects(cluster, Resource::NODES);
     let fault = |object: &Object, lang| {
         orrery_diagnosis::diagnose(context(lang), object).filter(|it| it.is_fault())
     };
-    let faulty = read.chain(others).take(SUSPECTS_MAX).find(|it| fault(it, Lang::En).is_some())?;
+    let faulty = read.chain(nodes).take(SUSPECTS_MAX).find(|it| fault(it, Lang::En).is_some())?;
     let name = format!("{}/{}", faulty.resource().info().singular, faulty.name());
     Some(in_each(|lang| {
         let cause = fault(faulty, lang).map(|it| it.cause.replace('`', "")).unwrap_or_default();
