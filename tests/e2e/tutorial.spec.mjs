@@ -148,7 +148,8 @@ test("100 blocks share one engine, which loads on demand, also after a reload", 
     code(NAMESPACE, "yaml") +
     code("$ kubectl apply -f shop.yaml\nthe author's output") +
     code("kubectl get namespace shop").repeat(98);
-  return visit({ content }, async (page, requests) => {
+  // The manifest's name is a guess, so the site is asked whether it has that file.
+  return visit({ content, failedLoads: [/shop\.yaml/] }, async (page, requests) => {
     const text = await page.locator("body").textContent();
     assert.equal(await button(page, "Run").count(), 100);
     assert.deepEqual(requests, ["tutorial.js"]);

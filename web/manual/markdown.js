@@ -33,7 +33,7 @@ export const languageOf = (block) => /^[\s{.]*([\w+-]*)/.exec(block.info)?.[1].t
  * @param {string} html
  * @param {string} language
  */
-function highlight(html, language) {
+export function highlight(html, language) {
   if (language === "diff") {
     return html.replace(/^\+.*/gm, "<ins>$&</ins>").replace(/^-.*/gm, "<del>$&</del>");
   }

@@ -1,5 +1,7 @@
 // Commands within a sentence. Each is a button, whose block appears below the paragraph once it runs.
 
+import { escapeHtml, highlight } from "../manual/markdown.js";
+
 /** @import { Block, Source } from "../embed/blocks.js" */
 
 /** @typedef {Block & { button?: HTMLButtonElement }} ReaderBlock */
@@ -11,7 +13,8 @@ const INLINE_MAX = 300;
 /** @param {Source} source */
 export function codeBlock({ text, language }) {
   const pre = Object.assign(document.createElement("pre"), { tabIndex: 0 });
-  pre.append(Object.assign(document.createElement("code"), { className: `language-${language}`, textContent: text }));
+  const innerHTML = highlight(escapeHtml(text), language);
+  pre.append(Object.assign(document.createElement("code"), { className: `language-${language}`, innerHTML }));
   return pre;
 }
 
