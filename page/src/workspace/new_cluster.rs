@@ -104,7 +104,7 @@ fn presets(workspace: Workspace) -> AnyView {
     let button = move |(name, title): (&'static str, &'static str)| {
         let open = move |_| {
             workspace.cx.dialog.set(None);
-            workspace.open_lesson(format!("cluster={name}"));
+            workspace.open_preset(name);
         };
         view! { <Button on_click=open>{title}</Button> }
     };

@@ -323,6 +323,16 @@ impl Workspace {
         self.offer_undo(&workspace::NEW_CLUSTER_CREATED, &workspace::UNDO, previous);
     }
 
+    /// Replaces the cluster with a new one of a preset.
+    pub fn open_preset(self, name: &str) {
+        let previous = self.leave();
+        let on_opened = move || {
+            self.push_history_entry();
+            self.offer_undo(&workspace::NEW_CLUSTER_CREATED, &workspace::UNDO, previous);
+        };
+        self.open(new_session(format!("cluster={name}")), Some(Box::new(on_opened)));
+    }
+
     /// Imports objects from a real cluster. If they include nodes, the cluster is replaced.
     pub fn import(self, text: String) {
         self.expect_new_cluster(self.leave());
