@@ -285,11 +285,14 @@ fn a_lab_says_why_it_is_not_whole() {
         "steps": [{"text": "step.md", "verify": "check.sh"}]}}"#;
     let solution = "`kubectl create namespace lab`{{exec}}";
     let check = "kubectl get namespace lab";
+    let pod = "kubectl run web --image=nginx; kubectl wait --for=condition=Ready pod/web";
+    let serving = "timeout 5 kubectl port-forward pod/web 8080:80; exit 4";
     for (setup, step, check, expected) in [
         ("set -e; wget https://example.org/a.tgz", solution, check, "lab: needs the internet"),
         ("true", "Create it. `kubectl get ns`{{exec}}", check, "lab: needs the reader"),
         ("true", solution, "python3 check.py; exit 0", "lab: not simulated; 0 of 1"),
         ("true", solution, "kubectl get namespace other", "lab: failed"),
+        (pod, solution, serving, "the check ended with exit code 4"),
         ("exit 3", solution, check, "A set-up script ended with exit code 3."),
     ] {
         let setup = format!("{setup}\ntouch /tmp/ready");

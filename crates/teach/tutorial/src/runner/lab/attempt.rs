@@ -96,11 +96,14 @@ impl Attempt {
     /// Looks at its scripts, and returns whether it has ended.
     pub(super) fn follow(&mut self, session: &mut Session) -> bool {
         let now = session.cluster().now();
-        let hidden = exit_of(self.hidden, session);
+        let is_check = matches!(self.task, Task::Check(_));
+        // A script that serves a port no longer blocks its shell, but has given no verdict yet.
+        let is_running = |run: &Run| run.state == RunState::Running;
+        let is_undecided = is_check && run_of(self.hidden, session).is_some_and(is_running);
+        let hidden = exit_of(self.hidden, session).filter(|_| !is_undecided);
         let typed = exit_of(self.typed, session);
         let failure = hidden.filter(|code| *code != 0);
         self.failed_at = failure.and(self.failed_at.or(Some(now)));
-        let is_check = matches!(self.task, Task::Check(_));
         let age = self.at.find(session).map_or(Duration::MAX, |it| now.since(it.at.time));
         let is_late = age >= if is_check { CHECK_TIME } else { SETUP_TIME }
             || self.failed_at.is_some_and(|it| now.since(it) >= GRACE);
