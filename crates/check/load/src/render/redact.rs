@@ -73,10 +73,9 @@ fn settings(recipe: &Recipe) -> Vec<Setting> {
         add_settings(key.rsplit('.').next().unwrap_or(key), &value.into(), &mut all);
     }
     // A file is as secret as a password, whichever key it is for.
-    recipe
-        .set_files
-        .iter()
-        .for_each(|it| add_settings("password", &it.text.as_str().into(), &mut all));
+    for file in &recipe.set_files {
+        add_settings("password", &file.text.as_str().into(), &mut all);
+    }
     all
 }
 

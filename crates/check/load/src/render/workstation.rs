@@ -9,6 +9,7 @@ use orrery_cluster::{Command, Config};
 use orrery_diagnosis::shell::word;
 use orrery_report::Recipe;
 use orrery_terminal::Text;
+use orrery_userland::files::absolute_path;
 
 /// The terminal's working directory, which stands for the root of the user's files.
 const ROOT: &str = "/home/user";
@@ -72,15 +73,7 @@ impl<'a> Workstation<'a> {
     /// Returns the absolute path of one of the user's files.
     fn path(&self, name: &str) -> String {
         let start = if name.starts_with('/') { "" } else { &self.recipe.working_directory };
-        let mut path = ROOT.to_owned();
-        for step in start.split('/').chain(name.split('/')) {
-            match step {
-                "" | "." => {}
-                ".." => path.truncate(path.rfind('/').unwrap_or(0)),
-                _ => path = format!("{path}/{step}"),
-            }
-        }
-        path
+        absolute_path(ROOT, &format!("./{start}/{name}"))
     }
 
     fn write(&mut self, path: &str, text: &str) {

@@ -3,9 +3,10 @@
 //! A missing field belongs to the file that defines its parent, unless a patch removes it.
 
 use super::{depth_in, shown_path};
+use crate::KUSTOMIZATIONS;
 use orrery_api::labels::Selector;
 use orrery_api::{Codec, Step, StrMap, Value};
-use orrery_edit::value_at;
+use orrery_edit::{has, value_at};
 use orrery_manifest::{Document, read};
 use orrery_report::Source;
 
@@ -91,8 +92,7 @@ impl<'a> Tracer<'a, '_> {
     }
 
     fn index_in(&self, index: &Source, folder: &str) -> Option<&'a Source> {
-        let mut names = ["kustomization.yaml", "kustomization.yml", "Kustomization"].into_iter();
-        names.find_map(|it| self.beside(index, &format!("{folder}/{it}")))
+        KUSTOMIZATIONS.iter().find_map(|it| self.beside(index, &format!("{folder}/{it}")))
     }
 
     /// Adds the objects of a kustomization to `all`, and transforms them in kustomize's order.
@@ -135,7 +135,9 @@ impl<'a> Tracer<'a, '_> {
 
     fn resources(&self, file: &'a Source) -> Vec<Traced<'a>> {
         let kind = self.object.at("kind");
-        let documents = file.text.contains(kind.text()).then(|| read(&file.text).0);
+        if !file.text.contains(kind.text()) {
+            return Vec::new();
+        }
         let traced = |document: Document| {
             let meta = document.value.at("metadata");
             let path = self.path_in(&document.value);
@@ -147,12 +149,8 @@ impl<'a> Tracer<'a, '_> {
                 depth: depth_in(&document.value, &path),
             }
         };
-        documents
-            .into_iter()
-            .flatten()
-            .filter(|it| it.value.at("kind") == kind)
-            .map(traced)
-            .collect()
+        let documents = read(&file.text).0.into_iter();
+        documents.filter(|it| it.value.at("kind") == kind).map(traced).collect()
     }
 
     /// Returns the field's path in a layer, whose named items can be in another order.
@@ -169,7 +167,7 @@ impl<'a> Tracer<'a, '_> {
     }
 
     fn selects(&self, target: &Value, traced: &Traced<'_>) -> bool {
-        let has = |selector: &str, key: &str| {
+        let matches = |selector: &str, key: &str| {
             let pairs = StrMap::load(self.object.at("metadata").at(key));
             Selector::parse(target.at(selector).text()).is_ok_and(|it| it.matches(&pairs))
         };
@@ -177,8 +175,8 @@ impl<'a> Tracer<'a, '_> {
             && traced.names.iter().any(|it| is_named(it, target.at("name").text()))
             && (traced.namespace.is_empty()
                 || is_named(&traced.namespace, target.at("namespace").text()))
-            && has("labelSelector", "labels")
-            && has("annotationSelector", "annotations")
+            && matches("labelSelector", "labels")
+            && matches("annotationSelector", "annotations")
     }
 
     /// Gives a line that has `depth` steps of the field to the targets for which it decides it.
@@ -231,11 +229,8 @@ impl<'a> Tracer<'a, '_> {
         }
         let path = self.path_in(&patch.value);
         let depth = depth_in(&patch.value, &path);
-        let parent = value_at(&patch.value, &path[..depth]).as_map();
-        let is_removed = match path.get(depth) {
-            Some(Step::Key(key)) => parent.is_some_and(|it| it.contains_key(key)),
-            _ => false,
-        };
+        let is_removed =
+            matches!(path.get(depth), Some(Step::Key(_))) && has(&patch.value, &path[..=depth]);
         let shown = if is_removed { path.clone() } else { shown_path(&patch.value, &path) };
         Some((patch.spot.key_span(&shown).from.line, if is_removed { path.len() } else { depth }))
     }

@@ -8,7 +8,6 @@ use crate::KUSTOMIZATIONS;
 use crate::input::fingerprint;
 use orrery_api::Value;
 use orrery_finding_texts::stress as texts;
-use orrery_lang::Message;
 use orrery_manifest::to_yaml;
 use orrery_report::{Recipe, Source};
 
@@ -150,10 +149,6 @@ impl Reducer<'_> {
         }
     }
 
-    fn leave_out(&mut self, reason: Message, inputs: String) {
-        self.gaps.push(Gap { reason, inputs, kind: GapKind::Objects });
-    }
-
     fn leave_out_chart(&mut self, index: &Source, chart: &Value, home: &Value) {
         let name = chart.at("name").as_str().unwrap_or(chart.at("chartName").text());
         let paths =
@@ -170,7 +165,7 @@ impl Reducer<'_> {
             }
             None => texts::unsimulated_part(&format!("helmCharts: {name}"), &index.name),
         };
-        self.leave_out(reason, inputs);
+        self.gaps.push(Gap { reason, inputs, kind: GapKind::Objects });
     }
 
     /// Gives a ConfigMap the key of each file that kustomize would download.
@@ -232,7 +227,9 @@ impl Reducer<'_> {
                     let reason = texts::supplied_file(&path_from(index, path), "Secret");
                     self.gaps.push(Gap { reason, inputs: path.to_owned(), kind: GapKind::Data });
                 } else {
-                    self.leave_out(texts::unsimulated_part(path, &index.name), object.to_json());
+                    let reason = texts::unsimulated_part(path, &index.name);
+                    let inputs = object.to_json();
+                    self.gaps.push(Gap { reason, inputs, kind: GapKind::Objects });
                 }
             }
         }

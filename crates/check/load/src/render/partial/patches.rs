@@ -40,11 +40,8 @@ fn all(recipe: &Recipe, index: &Source) -> Option<Vec<Value>> {
 fn is_defined(recipe: &Recipe, kinds: &[&str], name: &Value) -> bool {
     recipe.files.iter().filter(|it| is_index(it)).any(|index| {
         let fields = parse(index);
-        let files = fields
-            .at("resources")
-            .items()
-            .iter()
-            .filter_map(|it| file_from(recipe, index, it.text()));
+        let resources = fields.at("resources").items().iter();
+        let files = resources.filter_map(|it| file_from(recipe, index, it.text()));
         let mut objects =
             files.filter(|it| it.text.contains(name.text())).flat_map(|it| documents(&it.text));
         objects
@@ -52,16 +49,16 @@ fn is_defined(recipe: &Recipe, kinds: &[&str], name: &Value) -> bool {
     })
 }
 
+fn generators(fields: &Value) -> impl Iterator<Item = &Value> {
+    GENERATORS.iter().flat_map(|it| fields.at(it).items())
+}
+
 /// Returns whether a generator merges into an object that no file defines.
 fn lacks_base(recipe: &Recipe, generator: &Value) -> bool {
     let merges = |it: &Value| matches!(it.at("behavior").text(), "merge" | "replace");
     let name = generator.at("name");
-    let generates = |fields: Value| {
-        GENERATORS
-            .iter()
-            .flat_map(|it| fields.at(it).items())
-            .any(|it| it.at("name") == name && !merges(it))
-    };
+    let generates =
+        |fields: Value| generators(&fields).any(|it| it.at("name") == name && !merges(it));
     merges(generator)
         && !is_defined(recipe, &["ConfigMap", "Secret"], name)
         && !recipe.files.iter().filter(|it| is_index(it)).map(parse).any(generates)
@@ -138,8 +135,7 @@ pub(in crate::render) fn add_unused(recipe: &Recipe, output: &str, gaps: &mut [G
         };
         unused.extend(all(recipe, index).into_iter().flatten().filter(|it| !has_target(it)));
         let fields = parse(index);
-        let generators = GENERATORS.iter().flat_map(|it| fields.at(it).items());
-        for generator in generators.filter(|it| lacks_base(recipe, it)) {
+        for generator in generators(&fields).filter(|it| lacks_base(recipe, it)) {
             let paths = ["files", "envs"].iter().flat_map(|it| generator.at(it).items());
             let files =
                 paths.filter_map(|it| file_from(recipe, index, it.text().rsplit('=').next()?));
