@@ -1,6 +1,6 @@
 //! Custom resources, and the built-in objects that stand for those of Argo Rollouts and KEDA.
 
-use super::item::field_mut;
+use super::item::{field_mut, name_of};
 use super::{Input, Item, Place};
 use orrery_api::{Key, Resource, Step, Value};
 use orrery_finding_texts::stress::{self as texts, supply};
@@ -30,8 +30,7 @@ impl Custom {
     }
 
     pub fn name(&self) -> &str {
-        let meta = self.value.at("metadata");
-        meta.at("name").as_str().unwrap_or(meta.at("generateName").text())
+        name_of(&self.value)
     }
 
     pub fn namespace(&self) -> &str {
@@ -126,8 +125,7 @@ impl Input {
             }
         }
         if spec.at("template").is_null() {
-            let key = orrery_api::Key::new(rollout.namespace(), rollout.name());
-            return self.notes.without_template.push(key);
+            return self.notes.without_template.push(Key::new(rollout.namespace(), rollout.name()));
         }
         spec.make_map().retain(|key, _| {
             matches!(key, "replicas" | "selector" | "template" | "minReadySeconds")

@@ -70,7 +70,7 @@ impl Input {
     pub(super) fn evidence(&self, found: &Finding, place: &Place, meant: Option<&Place>) -> Words {
         let written = self.written(place);
         let metadata = written.at("metadata");
-        let name = metadata.at("name").as_str().unwrap_or(metadata.at("generateName").text());
+        let name = super::item::name_of(written);
         let meant = meant.and_then(|it| self.item_at(it)).filter(|it| !it.namespace().is_empty());
         let namespaces =
             meant.map(|it| [metadata.at("namespace").text(), self.written_namespace(it)]);

@@ -197,6 +197,12 @@ impl Item {
     }
 }
 
+/// Returns the name of an object as it is written, or else its `generateName`.
+pub(super) fn name_of(object: &Value) -> &str {
+    let meta = object.at("metadata");
+    meta.at("name").as_str().unwrap_or(meta.at("generateName").text())
+}
+
 /// Returns a field that exists. Unlike `entry_path`, it leaves an invalid object invalid.
 pub(super) fn field_mut<'a>(value: &'a mut Value, path: &[&str]) -> Option<&'a mut Value> {
     (!value.at_path(path).is_null()).then(|| value.entry_path(path))

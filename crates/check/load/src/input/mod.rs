@@ -37,6 +37,7 @@ pub mod variables;
 use std::sync::Arc;
 
 use super::words::Error;
+use item::name_of;
 use orrery_api::{Key, Resource, Step, Value};
 use orrery_cluster::Machine;
 use orrery_cluster::portable::{Creator, Import, creator, stripped};
@@ -214,8 +215,6 @@ impl Input {
         }
         let version = value.at("apiVersion").text();
         let kind = value.at("kind").text();
-        let meta = value.at("metadata");
-        let name = meta.at("name").as_str().unwrap_or(meta.at("generateName").text());
         if custom::is_of_other_tool(&value) {
             self.notes.leave_out(texts::supply::other_tool(&self.locate(&place, "")));
             return Ok(());
@@ -223,8 +222,8 @@ impl Input {
         if let Some(error) = identity_error(&value) {
             return Err(error);
         }
-        if !hooks::is_deployed(meta) {
-            self.notes.name(texts::supply::not_installed, kind, name);
+        if !hooks::is_deployed(value.at("metadata")) {
+            self.notes.name(texts::supply::not_installed, kind, name_of(&value));
             if kind == "Secret" {
                 self.hide_lines(&place, &[]);
             }
@@ -423,11 +422,10 @@ pub fn identity_error(object: &Value) -> Option<Error> {
     let version = object.at("apiVersion").text();
     let kind = object.at("kind").text();
     let meta = object.at("metadata");
-    let name = meta.at("name").as_str().unwrap_or(meta.at("generateName").text());
     if custom::is_of_other_tool(object) {
         return None;
     }
-    if version.is_empty() || kind.is_empty() || name.is_empty() {
+    if version.is_empty() || kind.is_empty() || name_of(object).is_empty() {
         return Some(Error::new(texts::NOT_AN_OBJECT));
     }
     let group = version.rsplit_once('/').map_or("", |(group, _)| group);

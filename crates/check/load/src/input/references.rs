@@ -33,7 +33,7 @@ impl Item {
 
 impl Input {
     /// Returns the object that an item refers to by a name.
-    pub(super) fn referred(&self, from: &Item, resource: Resource, name: &str) -> Option<&Item> {
+    pub fn referred(&self, from: &Item, resource: Resource, name: &str) -> Option<&Item> {
         let namespace = if resource.info().namespaced { from.namespace() } else { "" };
         self.all_of(resource).find(|it| it.namespace() == namespace && it.name() == name)
     }

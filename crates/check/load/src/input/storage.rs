@@ -63,19 +63,16 @@ impl Input {
         if self.all_of(Resource::PERSISTENTVOLUMES).next().is_some() {
             return;
         }
-        for claim in
-            self.items.iter_mut().filter(|it| it.resource == Resource::PERSISTENTVOLUMECLAIMS)
-        {
+        for claim in claims_mut(&mut self.items) {
             let class = volumes::class_of(&claim.value);
             let known = self.surroundings.storage_classes.iter().find(|it| it[0] == class);
             let mut words = known.map_or(class, |it| &it[1]).split(['-', '.', '/']);
             if words.any(|it| FILE_SYSTEMS.contains(&it)) {
-                let modes = field_mut(&mut claim.value, &["spec"])
-                    .into_iter()
-                    .flat_map(|it| items_mut(it, "accessModes"));
-                modes
-                    .filter(|it| it.text() == "ReadWriteOnce")
-                    .for_each(|it| *it = "ReadWriteMany".into());
+                let spec = field_mut(&mut claim.value, &["spec"]).into_iter();
+                let modes = spec.flat_map(|it| items_mut(it, "accessModes"));
+                for mode in modes.filter(|it| it.text() == "ReadWriteOnce") {
+                    *mode = "ReadWriteMany".into();
+                }
             }
         }
     }
@@ -105,16 +102,11 @@ impl Input {
         });
         for disk in disks.collect::<Vec<_>>() {
             let class = volumes::class_of(&disk.value);
-            let claims =
-                self.items.iter_mut().filter(|it| it.resource == Resource::PERSISTENTVOLUMECLAIMS);
-            for claim in claims.filter(|it| {
-                it.spec().at("volumeName").is_empty() && volumes::class_of(&it.value) == class
-            }) {
-                claim
-                    .value
-                    .entry("spec")
-                    .make_map()
-                    .retain(|key, _| !matches!(key, "selector" | "storageClassName"));
+            let unbound =
+                claims_mut(&mut self.items).filter(|it| it.spec().at("volumeName").is_empty());
+            for claim in unbound.filter(|it| volumes::class_of(&it.value) == class) {
+                let spec = claim.value.entry("spec").make_map();
+                spec.retain(|key, _| !matches!(key, "selector" | "storageClassName"));
             }
         }
     }
@@ -141,6 +133,10 @@ impl Input {
             }
         }
     }
+}
+
+fn claims_mut(items: &mut [Item]) -> impl Iterator<Item = &mut Item> {
+    items.iter_mut().filter(|it| it.resource == Resource::PERSISTENTVOLUMECLAIMS)
 }
 
 /// Returns whether the spec of a claim or a volume lets several nodes mount it.
@@ -184,7 +180,7 @@ fn add_shared_volumes(items: &mut Vec<Item>, notes: &mut Notes) {
     let volumes = items.iter().filter(|it| it.resource == Resource::PERSISTENTVOLUMES);
     let volumes: Vec<String> = volumes.map(|it| it.name().to_owned()).collect();
     let mut added = Vec::new();
-    for claim in items.iter_mut().filter(|it| it.resource == Resource::PERSISTENTVOLUMECLAIMS) {
+    for claim in claims_mut(items) {
         let (key, Some(spec)) = (claim.key(), field_mut(&mut claim.value, &["spec"])) else {
             continue;
         };
@@ -240,23 +236,17 @@ fn add_storage_classes(items: &mut Vec<Item>, known: &[[String; 2]], notes: &mut
     }
 
     for class in items.iter_mut().filter(|it| it.resource == Resource::STORAGECLASSES) {
-        match class.value.at("provisioner").text() {
-            "" | "kubernetes.io/no-provisioner" => {}
-            LOCAL_PROVISIONER => {}
-            other => {
-                let provisioner = provisioner_for(other);
-                if !class.value.at("allowedTopologies").is_empty() {
-                    notes.leave_out(texts::ignored_field(&class.label(), "allowedTopologies"));
-                }
-                class
-                    .value
-                    .make_map()
-                    .retain(|key, _| !matches!(key, "parameters" | "allowedTopologies"));
-                *class.value.entry("provisioner") = provisioner.into();
-                if provisioner == LOCAL_PROVISIONER {
-                    *class.value.entry("volumeBindingMode") = "WaitForFirstConsumer".into();
-                }
-            }
+        let provisioner = match class.value.at("provisioner").text() {
+            "" | "kubernetes.io/no-provisioner" | LOCAL_PROVISIONER => continue,
+            other => provisioner_for(other),
+        };
+        if !class.value.at("allowedTopologies").is_empty() {
+            notes.leave_out(texts::ignored_field(&class.label(), "allowedTopologies"));
+        }
+        class.value.make_map().retain(|key, _| !matches!(key, "parameters" | "allowedTopologies"));
+        *class.value.entry("provisioner") = provisioner.into();
+        if provisioner == LOCAL_PROVISIONER {
+            *class.value.entry("volumeBindingMode") = "WaitForFirstConsumer".into();
         }
     }
     for class in wanted {
@@ -267,12 +257,12 @@ fn add_storage_classes(items: &mut Vec<Item>, known: &[[String; 2]], notes: &mut
         let has_volume = |name: &str| {
             volumes().any(|it| it.place.is_some() && volumes::class_of(&it.value) == name)
         };
-        let provisioner =
-            match known.iter().find(|it| it[0] == class.as_deref().unwrap_or_default()) {
-                Some([_, own]) if own == "kubernetes.io/no-provisioner" => LOCAL_PROVISIONER,
-                Some([_, own]) => provisioner_for(own),
-                None => provisioner_for(class.as_deref().unwrap_or_default()),
-            };
+        let written = class.as_deref().unwrap_or_default();
+        let provisioner = match known.iter().find(|it| it[0] == written) {
+            Some([_, own]) if own == "kubernetes.io/no-provisioner" => LOCAL_PROVISIONER,
+            Some([_, own]) => provisioner_for(own),
+            None => provisioner_for(written),
+        };
         let mut fields = Value::map([
             ("provisioner", provisioner.into()),
             ("volumeBindingMode", "WaitForFirstConsumer".into()),

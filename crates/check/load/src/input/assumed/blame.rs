@@ -6,7 +6,7 @@ use super::{Container, Part};
 use crate::input::item::command_words;
 use crate::input::references::Host;
 use crate::input::secrets::MASK;
-use orrery_api::{Resource, Str, Value};
+use orrery_api::{Resource, Value};
 use orrery_images::assumed::is_addon;
 use orrery_images::behavior::{Behavior, Origin};
 use orrery_images::conventions::{COMMON_TOOLS, PACKAGE_MANAGERS};
@@ -39,9 +39,7 @@ impl Container<'_> {
 
     /// Returns the hosts that a script needs, and those that the container's server needs.
     fn hosts(&self, script: &Script) -> Vec<String> {
-        let names = self.spec.at("env").items().iter().map(|it| it.at("name").text());
-        let env: Vec<(Str, Str)> =
-            names.filter_map(|it| Some((it.into(), self.variable(it)?.into()))).collect();
+        let env = self.known_env();
         let calls = self.behavior().filter(|it| it.has_dependencies()).map(|it| it.calls(&env));
         let called = calls.into_iter().flatten().filter_map(|(call, _)| host_of(&call.host));
         called.chain(script.hosts()).chain(self.upstreams()).collect()
@@ -89,14 +87,12 @@ impl Container<'_> {
     /// Returns whether an annotation or a profile makes it fail.
     fn is_told_to_fail(&self) -> bool {
         let annotations = self.item.template().at("metadata").at("annotations");
-        ["exit-code", "exit-after", "status", "hang-after", "startup-needs-calls"].iter().any(
-            |key| {
-                self.behavior()
-                    .and_then(|it| it.stated(key))
-                    .is_some_and(|it| it.origin != Origin::Catalog)
-                    || !annotations.at(&format!("orrery.sim/{key}.{}", self.name())).is_null()
-            },
-        )
+        let keys = ["exit-code", "exit-after", "status", "hang-after", "startup-needs-calls"];
+        keys.iter().any(|key| {
+            let stated = self.behavior().and_then(|it| it.stated(key));
+            stated.is_some_and(|it| it.origin != Origin::Catalog)
+                || !annotations.at(&format!("orrery.sim/{key}.{}", self.name())).is_null()
+        })
     }
 
     /// Returns whether a well-known image runs its own program, whose refusals are the real ones.

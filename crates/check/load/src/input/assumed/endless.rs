@@ -62,13 +62,11 @@ fn answer(request: &NetRequest, body: Option<&str>) -> Option<NetResult> {
 
 impl Container<'_> {
     fn runs_on(&self, files: Vec<(Str, Str)>, body: Option<&str>) -> Option<bool> {
-        let names = self.spec.at("env").items().iter().map(|it| it.at("name").text());
-        let env = names.filter_map(|it| Some((it.into(), self.variable(it)?.into()))).collect();
         let name = self.name();
         let config = ContainerConfig {
             name: name.into(),
             image: self.image(),
-            env,
+            env: self.known_env(),
             files,
             // On a shared network, a request to localhost leaves the container.
             host_ports: Some(Vec::new()),

@@ -24,7 +24,7 @@ use orrery_app::references::containers;
 use orrery_finding_texts::stress::supply as texts;
 use orrery_images::assumed::is_addon;
 use orrery_images::{Image, ResolvedImage, listed};
-use orrery_lang::{Message, Texts};
+use orrery_lang::Message;
 use orrery_scenario::user_file::template_path;
 use script::Script;
 use symptoms::Seen;
@@ -173,7 +173,10 @@ impl Input {
                 let note = assumption.note(&item.label());
                 // A workload's command has failed here, and a Job's has not been tried.
                 if item.is_workload() {
-                    let advice = assumption.advice();
+                    let advice = match assumption.part {
+                        Part::Program => texts::IF_PROGRAM_FAILS,
+                        Part::Hook(_) => texts::IF_HOOK_FAILS,
+                    };
                     let join = |lang| format!("{} {}", note.text(lang), say(lang, advice));
                     notes.guess_words(in_each(join));
                 } else {
@@ -196,7 +199,7 @@ impl Item {
 }
 
 fn command(words: &[&str]) -> Value {
-    words.iter().map(|it| Value::from(*it)).collect::<Vec<_>>().into()
+    words.iter().map(|it| Value::from(*it)).collect()
 }
 
 impl Assumption {
@@ -205,14 +208,6 @@ impl Assumption {
             (Part::Hook(hook), _) => texts::assumed_hook(object, &self.container, hook),
             (_, Some(host)) => texts::assumed_host(object, &self.container, host),
             (_, None) => texts::assumed_program(object, &self.container),
-        }
-    }
-
-    /// Returns how to override it.
-    fn advice(&self) -> Texts {
-        match self.part {
-            Part::Program => texts::IF_PROGRAM_FAILS,
-            Part::Hook(_) => texts::IF_HOOK_FAILS,
         }
     }
 

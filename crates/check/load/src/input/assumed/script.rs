@@ -166,12 +166,18 @@ impl Container<'_> {
     }
 
     /// Returns the value of a variable, if the input has it.
-    pub(super) fn variable(&self, name: &str) -> Option<&str> {
+    fn variable(&self, name: &str) -> Option<&str> {
         let own = self.spec.at("env").items().iter().rfind(|it| it.at("name").text() == name);
         let key =
             own.map_or(name, |it| it.at_path(&["valueFrom", "configMapKeyRef", "key"]).text());
         let literal = own.and_then(|it| it.at("value").as_str());
         literal.or_else(|| self.config().find(|(it, _)| *it == key).map(|(_, value)| value))
+    }
+
+    /// Returns the variables of its `env` whose values the input has.
+    pub(super) fn known_env(&self) -> Vec<(Str, Str)> {
+        let names = self.spec.at("env").items().iter().map(|it| it.at("name").text());
+        names.filter_map(|it| Some((it.into(), self.variable(it)?.into()))).collect()
     }
 
     /// Returns its variables. An entry of a ConfigMap may be one too.

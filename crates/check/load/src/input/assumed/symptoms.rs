@@ -126,19 +126,18 @@ pub(super) fn has_restarted(pod: &Object) -> bool {
 }
 
 impl<'a> Seen<'a> {
-    fn new(container: Container<'a>, driver: &'a Driver, pod: &'a Object) -> Option<Self> {
-        let value = pod.to_value();
-        let lists = ["initContainerStatuses", "containerStatuses"];
-        let mut statuses = lists.into_iter().flat_map(|it| value.at("status").at(it).items());
-        let status = statuses.find(|it| it.at("name").text() == container.name())?.clone();
-        Some(Self { container, driver, pod, status })
-    }
-
     /// Returns the containers of a workload that have a status in its worst pod.
     pub(super) fn all(input: &'a Input, item: &'a Item, driver: &'a Driver) -> Vec<Self> {
         let Some(pod) = worst_pod(driver, item) else { return Vec::new() };
-        let all = containers(item.pod_spec()).map(|spec| Container { input, item, spec });
-        all.filter_map(|container| Self::new(container, driver, pod)).collect()
+        let value = pod.to_value();
+        let seen = |spec| {
+            let container = Container { input, item, spec };
+            let lists = ["initContainerStatuses", "containerStatuses"];
+            let mut statuses = lists.into_iter().flat_map(|it| value.at("status").at(it).items());
+            let status = statuses.find(|it| it.at("name").text() == container.name())?.clone();
+            Some(Self { container, driver, pod, status })
+        };
+        containers(item.pod_spec()).filter_map(seen).collect()
     }
 
     pub(super) fn failures(&self) -> Vec<Failure> {
@@ -237,12 +236,8 @@ impl<'a> Seen<'a> {
             cause: log.cause.clone(),
             ..Failure::new(Part::Program, script.clone(), Symptom::Fails, &log.stated)
         };
-        let failures = || {
-            self.driver
-                .context(Lang::En)
-                .failures(self.pod)
-                .filter(|it| it.container == container.name())
-        };
+        let context = self.driver.context(Lang::En);
+        let failures = || context.failures(self.pod).filter(|it| it.container == container.name());
         let is_killed = failures().any(|it| matches!(it.cause, failure::Cause::KilledByProbe(_)));
         let has_reached_program = log.is_assumed && !is_addon(&container.image());
         if let Some(end) = end.filter(|_| !is_killed) {

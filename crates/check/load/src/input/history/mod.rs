@@ -77,7 +77,7 @@ impl Input {
 
     /// Reports the routes and the Services whose target the old version has, and the new one lacks.
     fn report_lost_targets(&mut self, old: &Self) {
-        for RuleFinding { found, place, evidence, .. } in self.assumed_findings.clone() {
+        for RuleFinding { mut found, place, evidence, .. } in self.assumed_findings.clone() {
             let lost = match found.rule {
                 "broken-route" => self.lost_backend(old, &place).zip(Some(texts::HAD_BACKEND)),
                 "selects-no-pod" => self.lost_pods(old, &place).zip(Some(texts::HAD_PODS)),
@@ -93,16 +93,10 @@ impl Input {
                 self.notes.not_tested_words(evidence);
                 continue;
             }
-            self.report(
-                Finding {
-                    severity: Severity::Error,
-                    is_assumed: false,
-                    detail: Some(detail.into()),
-                    ..found
-                },
-                place,
-                meant,
-            );
+            found.severity = Severity::Error;
+            found.is_assumed = false;
+            found.detail = Some(detail.into());
+            self.report(found, place, meant);
         }
     }
 
@@ -159,8 +153,11 @@ impl Input {
         let namespace = item.namespace();
         let id = ObjectRef::new(resource, namespace, name);
         let is_secret = resource == Resource::SECRETS;
-        if self.referred(item, resource, name).is_some()
-            || is_secret && self.is_generated(namespace, name)
+        let is_defined = |name: &str| {
+            self.referred(item, resource, name).is_some()
+                || is_secret && self.is_generated(namespace, name)
+        };
+        if is_defined(name)
             || self.surroundings.has(kind, namespace, name)
             || self.has_near_miss(item)
         {
@@ -202,10 +199,6 @@ impl Input {
             }
             return Some(found);
         }
-        let is_defined = |name: &str| {
-            self.referred(item, resource, name).is_some()
-                || is_secret && self.is_generated(namespace, name)
-        };
         let is_abandoned = |name: &&str| {
             is_defined(name)
                 && self.items.iter().flat_map(Item::references).all(|it| it.name != *name)

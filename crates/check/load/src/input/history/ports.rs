@@ -178,11 +178,8 @@ impl Input {
                 |all: &BTreeSet<i64>| Vec::from_iter(all.iter().map(i64::to_string)).join(",");
             if let Some((option, ports)) = program.ports_by_option(previous) {
                 let ports = listed(&ports);
-                kept.push((
-                    texts::follows_option(name, &workload.label(), option, &ports),
-                    key,
-                    ports,
-                ));
+                let guess = texts::follows_option(name, &workload.label(), option, &ports);
+                kept.push((guess, key, ports));
             } else if let Some(ports) = program.untold_ports(previous) {
                 let ports = listed(&ports);
                 kept.push((texts::keeps_ports(name, &workload.label(), &ports), key, ports));

@@ -79,8 +79,7 @@ impl Input {
     }
 
     pub(super) fn mask_passwords(&mut self) {
-        let pods: Value =
-            self.items.iter().map(|it| it.pod_spec().clone()).collect::<Vec<_>>().into();
+        let pods: Value = self.items.iter().map(|it| it.pod_spec().clone()).collect();
         let scanner = scanner(&self.items);
         let mut items = std::mem::take(&mut self.items);
         for item in &mut items {
@@ -188,8 +187,7 @@ fn scanner(items: &[Item]) -> Scanner {
                 learn(key, plain_text(entry, is_encoded).trim_end());
             }
         }
-        let first = item.pod_spec().at("initContainers").items();
-        for container in first.iter().chain(item.containers()) {
+        for container in orrery_app::references::containers(item.pod_spec()) {
             for variable in container.at("env").items() {
                 learn(variable.at("name").text(), variable.at("value").text());
             }

@@ -96,8 +96,7 @@ fn is_reference(text: &str) -> bool {
 }
 
 pub(super) fn is_pointer(name: &str) -> bool {
-    let name = name.to_ascii_lowercase();
-    has_ending(&name, POINTER_ENDINGS)
+    has_ending(&name.to_ascii_lowercase(), POINTER_ENDINGS)
 }
 
 /// Returns whether any word of a name may mean a credential.
