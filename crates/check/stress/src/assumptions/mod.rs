@@ -15,6 +15,7 @@ use orrery_finding_texts::stress as texts;
 use orrery_images::behavior::{Behavior, Fact, Origin};
 use orrery_images::facts::Property;
 use orrery_images::overrides::{self, PREFIX};
+use orrery_load::driver::PATIENCE;
 use orrery_load::input::{Input, Item, Notes};
 use orrery_proxy::DELAY_ANNOTATION;
 use orrery_report::{Options, Range, Sigterm};
@@ -113,11 +114,8 @@ impl Assumptions {
     fn with_drawn(&self, item: &Item) -> Value {
         let mut value = item.applied();
         if item.resource == Resource::SERVICES {
-            set_default(
-                value.entry_path(&["metadata", "annotations"]),
-                DELAY_ANNOTATION,
-                &millis(self.delay),
-            );
+            let annotations = value.entry_path(&["metadata", "annotations"]);
+            set_default(annotations, DELAY_ANNOTATION, &millis(self.delay));
         }
         if !item.is_workload() {
             return value;
@@ -163,10 +161,8 @@ impl Assumptions {
             service.map(|it| it.value.at_path(&["metadata", "annotations", DELAY_ANNOTATION]));
         let delay = fixed.and_then(|it| parse_duration(it.text()).ok()).unwrap_or(self.delay);
         Times {
-            startup: longest("startup")
-                .max(known.unwrap_or_default())
-                .min(orrery_load::driver::PATIENCE),
-            request: longest("request-time").min(orrery_load::driver::PATIENCE),
+            startup: longest("startup").max(known.unwrap_or_default()).min(PATIENCE),
+            request: longest("request-time").min(PATIENCE),
             lag: delay.min(orrery_proxy::DELAY_MAX) + SYNC_PERIOD,
         }
     }

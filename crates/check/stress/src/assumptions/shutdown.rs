@@ -60,8 +60,7 @@ fn mounted_files<'a>(input: &'a Input, workload: &Item, container: &Value) -> Ve
     let mounted = volumes.filter(|it| mounts.iter().any(|mount| mount.at("name") == it.at("name")));
     let maps = mounted.filter_map(|volume| {
         let name = volume.at("configMap").at("name").as_str()?;
-        let id = (Resource::CONFIGMAPS, workload.namespace(), name);
-        input.items.iter().find(|it| it.id() == id)?.value.at("data").as_map()
+        input.referred(workload, Resource::CONFIGMAPS, name)?.value.at("data").as_map()
     });
     maps.flat_map(|it| it.iter()).map(|(_, it)| it.text()).collect()
 }

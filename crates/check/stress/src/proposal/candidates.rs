@@ -2,7 +2,7 @@
 
 use super::{Aim, Candidate, Edit, POD};
 use crate::cause::Cause;
-use crate::tested::TestedWorkload;
+use crate::tested::{Fault, TestedWorkload};
 use orrery_api::{Key, Resource, Value};
 use orrery_cluster::ZONE_LABEL;
 use orrery_diagnosis::advice::{self, Obstacle};
@@ -14,8 +14,8 @@ use orrery_load::input::Item;
 impl TestedWorkload {
     /// Returns the candidates to try for a cause, the most likely first.
     pub(crate) fn candidates_for(&self, cause: Cause) -> Vec<Candidate> {
-        if self.fault_at_rest(cause).is_some() {
-            return self.correct(cause).into_iter().collect();
+        if let Some(fault) = self.fault_at_rest(cause) {
+            return self.correct(fault).into_iter().collect();
         }
         (cause.definition().candidates)(self).into_iter().flatten().collect()
     }
@@ -31,8 +31,7 @@ impl TestedWorkload {
     }
 
     /// Gives the field of a fault at rest the value that it nearly has.
-    fn correct(&self, cause: Cause) -> Option<Candidate> {
-        let fault = self.fault_at_rest(cause)?;
+    fn correct(&self, fault: &Fault) -> Option<Candidate> {
         let value = fault.correction.as_ref()?;
         let place = fault.place.as_ref()?;
         let edits = Edit::set(&fault.field, value.clone()).by_key(self.input.written(place));

@@ -1,7 +1,7 @@
 //! Whether a workload may have a further pod.
 
 use crate::tested::TestedWorkload;
-use orrery_api::{Key, Resource};
+use orrery_api::Resource;
 use orrery_diagnosis::advice::{self, Obstacle};
 use orrery_finding_texts::stress::at_rest as texts;
 use orrery_images::conventions::{Server, WORKER_NAMES};
@@ -20,9 +20,8 @@ impl TestedWorkload {
     /// Returns why the workload should get no further pod.
     pub(crate) fn obstacle(&self) -> Option<Obstacle> {
         let workload = self.workload();
-        let claim = |name: &str| {
-            self.input.item(Resource::PERSISTENTVOLUMECLAIMS, &Key::new(workload.namespace(), name))
-        };
+        let claim =
+            |name: &str| self.input.referred(workload, Resource::PERSISTENTVOLUMECLAIMS, name);
         let is_shared = |name: &str| claim(name).is_some_and(|it| advice::is_shared(&it.value));
         // Any node can mount a placeholder, which says nothing about the real claim.
         let has_unknown_disk = workload.claims().filter_map(claim).any(|it| it.place.is_none());
@@ -31,15 +30,12 @@ impl TestedWorkload {
         let most = most.unwrap_or_else(|| self.replicas());
         let elects = advice::elects_leader(workload.pod_spec()) == Some(true);
         let shares_work = elects || WORKER_NAMES.is_in(workload.name());
+        let keeps_data =
+            self.stated(Property::KeepsData).unwrap_or(self.is_known_store() || has_unknown_disk);
         match Obstacle::of(self.template_owner(), most, &self.input.profiles, &is_shared) {
             None if most > 1 => None,
             None if self.must_run_once() => Some(Obstacle::RunsOnce),
-            None if self
-                .stated(Property::KeepsData)
-                .unwrap_or(self.is_known_store() || has_unknown_disk) =>
-            {
-                Some(Obstacle::MayKeepData)
-            }
+            None if keeps_data => Some(Obstacle::MayKeepData),
             None if !self.serves_users() && !shares_work => Some(Obstacle::MayRunOnce),
             found => found,
         }

@@ -33,10 +33,6 @@ pub(super) struct Knobs {
     scope: Vec<Step>,
 }
 
-pub(super) fn best_first<T>(list: &mut [T], score: impl Fn(&T) -> i32) {
-    list.shared_sort_by_key(|it| -score(it));
-}
-
 /// Returns the keys of each `.Values.a.b` in a template.
 fn references(template: &str) -> impl Iterator<Item = Vec<&str>> {
     template.split(".Values.").skip(1).map(|rest| {
@@ -124,8 +120,7 @@ impl Knobs {
     }
 
     pub(super) fn has(&self, knob: &[Step]) -> bool {
-        let [group @ .., Step::Key(key)] = knob else { return false };
-        value_at(&self.names, group).as_map().is_some_and(|it| it.contains_key(key))
+        orrery_edit::has(&self.names, knob)
     }
 
     pub(super) fn would_change(&self, edit: &Edit) -> bool {
@@ -169,7 +164,7 @@ impl Knobs {
                 left.extend((keys.len() < DEPTH_MAX).then_some((keys, inner)));
             }
         }
-        best_first(&mut found, |it| it.0);
+        found.shared_sort_by_key(|it| -it.0);
         found
     }
 }

@@ -13,6 +13,7 @@ use orrery_finding_texts::stress::advice as texts;
 use orrery_load::input::{Input, Place};
 use orrery_load::render;
 use orrery_report::{Recipe, Source};
+use orrery_sim::SharedSort;
 
 /// The most sets of values that are rendered for one edit.
 const GUESSES_MAX: usize = 8;
@@ -103,7 +104,7 @@ fn guesses(goal: &Goal<'_>, edit: &Edit, knobs: &Knobs, lines: &str) -> Vec<Vec<
             ranked.extend(like.map(|(score, knob)| (score, depth, knob)));
         }
     }
-    knobs::best_first(&mut ranked, |it| it.0);
+    ranked.shared_sort_by_key(|it| -it.0);
     let mut guesses = Vec::new();
     for (_, depth, knob) in ranked {
         let switch: Vec<Edit> = knobs.switch(&knob).into_iter().collect();
