@@ -31,15 +31,10 @@ impl Tally {
         self.has_changes |= !test.tables.is_empty();
         let Some(baseline) = &test.baseline else { return };
         baseline.removed.iter().for_each(|it| push_new(&mut self.removed, it.clone()));
-        if baseline.changed.is_empty() && test.tables.is_empty() {
-            self.unchanged_units += 1;
-            return;
-        }
         if test.tables.is_empty() {
-            return baseline
-                .changed
-                .iter()
-                .for_each(|it| push_new(&mut self.idle_objects, it.clone()));
+            self.unchanged_units += u32::from(baseline.changed.is_empty());
+            baseline.changed.iter().for_each(|it| push_new(&mut self.idle_objects, it.clone()));
+            return;
         }
         self.untouched_workloads += baseline.untouched as u32;
         let name = |at: usize, cause: Cause| format!("{}:{}", cause.name(), test.names[at].shown);

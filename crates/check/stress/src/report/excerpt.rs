@@ -4,8 +4,8 @@
 //! indentation, and hides all free text, whether it looks like a password or not.
 
 use orrery_lang::shorten;
-use orrery_load::input::Input;
 use orrery_load::input::scan::{Scanner, names_credential};
+use orrery_load::input::{Input, Line};
 use orrery_report::Excerpt;
 
 /// The most lines before the finding's own.
@@ -27,22 +27,22 @@ const FREE_TEXT: [&str; 10] = [
 ];
 
 /// Returns the lines that lead to a place; `None` if the input lacks it.
-pub(super) fn build(input: &Input, file: &str, line: u32, is_rendered: bool) -> Option<Excerpt> {
-    let last = (line as usize).checked_sub(1)?;
+pub(super) fn build(input: &Input, line: &Line) -> Option<Excerpt> {
+    let last = (line.number as usize).checked_sub(1)?;
     let sources = input.sources.iter().enumerate().map(|(at, it)| (Some(at), it));
     let mut origins = input.sources.iter().flat_map(|it| &it.origins).map(|it| (None, it));
     let recipes = input.sources.iter().filter_map(|it| it.recipe.as_ref());
     let values = recipes.flat_map(|it| it.values.iter().chain(&it.files)).map(|it| (None, it));
     // The parts of a large file have empty lines in place of each other's.
     let (index, source) = sources.chain(origins.clone()).chain(values).find(|(_, it)| {
-        it.name == file
-            && it.is_rendered == is_rendered
+        it.name == line.file
+            && it.is_rendered == line.is_rendered
             && it.text.lines().nth(last).is_some_and(|it| !it.trim().is_empty())
     })?;
     let all: Vec<&str> = source.text.lines().take(last + 1).collect();
     let context = all[..last].iter().rev().take(CONTEXT).take_while(|it| is_field(it));
     // Any other value of a chart can be a password.
-    let is_values = index.is_none() && !origins.any(|it| it.1.name == file);
+    let is_values = index.is_none() && !origins.any(|it| it.1.name == line.file);
     let first = last - context.take_while(|it| !is_values || it.trim_end().ends_with(':')).count();
     let is_secret = |at: usize| index.is_some_and(|it| input.is_secret_line(it, at as u32 + 1));
     let lines = (first..=last).map(|at| shown(all[at], &all[..at], is_secret(at)));

@@ -191,12 +191,8 @@ fn finding(test: &StressTest, workload: usize, cause: Cause, lang: Lang) -> Opti
     let fault = table.tested.fault_at_rest(cause);
     let evidence = fault.map(|it| &it.evidence).or(shown.map(|it| &it.3.evidence))?;
     let about = shown.filter(|_| fault.is_none()).map(|it| it.3.about.clone()).unwrap_or_default();
-    let first = table.outcomes().next().map(|it| it.0).or(table
-        .tested
-        .options
-        .disruptions
-        .first()
-        .copied())?;
+    let planned = table.tested.options.disruptions.first().copied();
+    let first = table.outcomes().next().map(|it| it.0).or(planned)?;
     let (disruption, seed) = shown.map_or((first, 1), |it| (it.0, it.1));
     let worst = RunId::new(test.workload_of(workload), disruption, seed);
     let place = place::build(test, table, cause, &about, lang)?;
@@ -240,9 +236,9 @@ fn finding(test: &StressTest, workload: usize, cause: Cause, lang: Lang) -> Opti
         runs: runs().count() as u32,
         worst: worst,
         excerpt: place.excerpt,
-        file: place.file,
-        line: place.line,
-        is_rendered: place.is_rendered,
+        file: place.line.file,
+        line: place.line.number,
+        is_rendered: place.line.is_rendered,
         changed: place.changed,
         title: say(lang, cause.title()),
         explanation: explanation.join(" "),

@@ -9,9 +9,7 @@ use orrery_load::input::Line;
 use orrery_report::Excerpt;
 
 pub(super) struct Place {
-    pub file: String,
-    pub line: u32,
-    pub is_rendered: bool,
+    pub line: Line,
     pub excerpt: Option<Excerpt>,
     /// What the change does there; it may be empty.
     pub changed: String,
@@ -28,15 +26,15 @@ pub(super) fn build(
     let own = table.change.as_ref();
     let change = own.or_else(|| changes.find(|it| it.pair.new == Some(table.tested.index)));
     let blame = change.and_then(|it| it.blame(cause, about));
-    let Line { file, number: line, is_rendered } = match &blame {
+    let line = match &blame {
         Some(blame) => blame.line.clone(),
         None => table.line_of(cause)?,
     };
     // A workload that is gone has its line in the old version.
     let new = own.filter(|it| it.pair.new.is_some() || blame.is_some()).map(|it| &it.versions.new);
     let mut inputs = new.into_iter().chain([&table.tested.input]);
-    let excerpt = inputs.find_map(|it| excerpt::build(it, &file, line, is_rendered));
+    let excerpt = inputs.find_map(|it| excerpt::build(it, &line));
     let excerpt = excerpt.filter(|_| blame.as_ref().is_none_or(|it| !it.is_private));
     let changed = blame.map(|it| it.sentence.text(lang)).unwrap_or_default();
-    Some(Place { file, line, is_rendered, excerpt, changed })
+    Some(Place { line, excerpt, changed })
 }

@@ -39,12 +39,8 @@ pub(super) fn build(
     lang: Lang,
 ) -> Option<Proposal> {
     let Attempt { candidate, rewrite, table } = search.best.as_ref()?;
-    let rows = |table: &RunTable| -> Vec<Row> {
-        let disruptions = table.tested.options.disruptions.iter();
-        disruptions.map(|it| row::build(table, worst.workload, *it, lang).0).collect()
-    };
-    let before = rows(original);
-    let after = rows(table);
+    let before = row::all(original, worst.workload, lang);
+    let after = row::all(table, worst.workload, lang);
     let shown = before.iter().position(|it| it.disruption == worst.disruption)?;
     let [old_result, new_result] = results([&before[shown], &after[shown]], lang);
     let input = &original.tested.input;

@@ -44,6 +44,11 @@ pub(super) fn build(
     (row, causes)
 }
 
+/// Returns every row of a table, without its findings.
+pub(super) fn all(table: &RunTable, workload: usize, lang: Lang) -> Vec<Row> {
+    table.tested.options.disruptions.iter().map(|it| build(table, workload, *it, lang).0).collect()
+}
+
 /// Returns the causes of the outcomes: first those of the worst runs, which the verdict is about.
 fn main_causes(outcomes: &[&Outcome]) -> Vec<Cause> {
     let worst = outcomes.iter().map(|it| it.run.mark).max();

@@ -50,12 +50,11 @@ pub(super) fn build(
     }
     let first = &plan.releases[0];
     let rewrite = rewrites(first).find(|it| it.file.text != it.edited)?;
-    let disruptions = table.tested.options.disruptions.iter();
     Some(filled!(Proposal {
         summary: join(&summary),
         file: rewrite.file.name.clone(),
         line: ChangedLines::new(&rewrite, &first.base, &first.version).first(),
-        rows: disruptions.map(|it| row::build(table, workload, *it, lang).0).collect(),
+        rows: row::all(table, workload, lang),
         effect: say(lang, report::fewer_runs(original.runs_with(cause), table.runs_with(cause))),
         also: say(lang, texts::ONLY_THIS_WORKLOAD),
         cost: join(&costs),
