@@ -28,19 +28,10 @@ pub(crate) struct PodContainer<'a> {
     pub spec: &'a Container,
     pub status: &'a ContainerStatus,
     /// Whether it is an init container that must exit before the next one starts.
-    is_init: bool,
+    pub is_init: bool,
 }
 
-impl<'a> PodContainer<'a> {
-    /// Returns a regular container.
-    pub(crate) fn new(
-        object: &'a Object,
-        spec: &'a Container,
-        status: &'a ContainerStatus,
-    ) -> Option<Self> {
-        Some(Self { object, pod: object.get::<Pod>()?, spec, status, is_init: false })
-    }
-
+impl PodContainer<'_> {
     /// Returns "Container" or "Init container", to begin a sentence with.
     pub(crate) fn noun(self, ctx: Context<'_>) -> &'static str {
         (if self.is_init { texts::INIT_CONTAINER } else { texts::CONTAINER })[ctx.lang]
@@ -144,11 +135,8 @@ fn of_container(ctx: Context<'_>, it: PodContainer<'_>) -> Option<Diagnosis> {
     }
     if it.is_init {
         return (uptime >= INIT_SECONDS).then(|| {
-            let evidence = LastWords::of(ctx, it, false).map(|it| it.evidence(ctx));
-            Diagnosis {
-                quotes_log: true,
-                ..init_running(ctx, it).evidence(evidence.unwrap_or_default())
-            }
+            let evidence = LastWords::of(ctx, it, false).map_or_default(|it| it.evidence(ctx));
+            Diagnosis { quotes_log: true, ..init_running(ctx, it).evidence(evidence) }
         });
     }
     probe::failing(ctx, it)
@@ -247,25 +235,22 @@ fn pull_error(ctx: Context<'_>, it: PodContainer<'_>, message: &str) -> Diagnosi
 }
 
 fn start_error(ctx: Context<'_>, it: PodContainer<'_>) -> Diagnosis {
+    let name = it.spec.name.as_str();
     let image = it.spec.image.as_str();
     let last = it.failures(ctx).find_map(|failure| match &failure.cause {
         Cause::Start(cause) => Some(cause),
         _ => None,
     });
-    let is_root = matches!(
-        last,
-        Some(StartFailure::NamedUser | StartFailure::RootImage | StartFailure::RootUser)
-    );
-    let topic = if is_root { Topic::Security } else { Topic::Other };
+    let insecure = |fault| ctx.diagnosis(fault).about(Topic::Security);
     let fault = match last {
         Some(StartFailure::MissingConfig) => return references::diagnose(ctx, it.object, None),
-        Some(StartFailure::NamedUser) => texts::named_user(image),
-        Some(StartFailure::RootImage) => texts::root_image(image),
-        Some(StartFailure::RootUser) => texts::root_user(it.noun(ctx), &it.spec.name),
+        Some(StartFailure::NamedUser) => return insecure(texts::named_user(image)),
+        Some(StartFailure::RootImage) => return insecure(texts::root_image(image)),
+        Some(StartFailure::RootUser) => return insecure(texts::root_user(it.noun(ctx), name)),
         Some(StartFailure::NoExecutable(program)) => texts::no_executable(image, program),
-        Some(StartFailure::Other) | None => texts::start_error(it.noun(ctx), &it.spec.name),
+        Some(StartFailure::Other) | None => texts::start_error(it.noun(ctx), name),
     };
-    ctx.diagnosis(fault).about(topic)
+    ctx.diagnosis(fault)
 }
 
 /// Diagnoses a container by how its last run ended.

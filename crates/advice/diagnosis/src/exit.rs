@@ -54,20 +54,15 @@ impl LastWords {
 
 pub(crate) fn diagnose(ctx: Context<'_>, it: PodContainer<'_>, code: i32) -> Diagnosis {
     let words = LastWords::of(ctx, it, true);
-    let evidence = words.as_ref().map(|it| it.evidence(ctx)).unwrap_or_default();
+    let evidence = words.as_ref().map_or_default(|it| it.evidence(ctx));
     let name = it.spec.name.as_str();
     let plain = ctx.diagnosis(match code {
         0 => texts::exit_zero(it.noun(ctx), name),
         _ => texts::exit(it.noun(ctx), name, code),
     });
     if it.behavior(ctx).overrides().exit().is_some_and(|(_, simulated)| simulated == code) {
-        return with_override(
-            ctx,
-            it.object,
-            Some(name),
-            "exit-",
-            plain.fix("").evidence(&evidence),
-        );
+        let found = plain.fix("").evidence(&evidence);
+        return with_override(ctx, it.object, Some(name), "exit-", found);
     }
     let found = match words.and_then(|it| it.cause) {
         _ if code == 0 => plain,
@@ -91,13 +86,12 @@ pub(crate) fn diagnose(ctx: Context<'_>, it: PodContainer<'_>, code: i32) -> Dia
 
 fn add_variable(ctx: Context<'_>, it: PodContainer<'_>, name: &str) -> Option<(String, Remedy)> {
     let entry = Value::map([("name", name.into()), ("value", EXAMPLE_VALUE.into())]);
-    let line = local_image::change_command(ctx, it, "env", vec![entry.clone()].into())?;
-    let (path, written) = in_owner(ctx, it)?;
+    let (_, written) = in_owner(ctx, it)?;
     let variables = written.at("env").items();
     let place =
         variables.iter().position(|it| it.at("name").text() == name).unwrap_or(variables.len());
-    let edit = FileEdit::set(ctx.top_owner(it.object), format!("{path}.env[{place}]"), &entry);
-    ctx.offer(texts::ADD_VARIABLE, edit.remedy(line))
+    let patch = vec![entry.clone()].into();
+    change(ctx, it, texts::ADD_VARIABLE.into(), ("env", patch), &[(&format!("[{place}]"), entry)])
 }
 
 /// Offers a limit with room above what the image uses at rest, if the present one has none.
@@ -109,26 +103,40 @@ pub(crate) fn raise_limit(ctx: Context<'_>, it: PodContainer<'_>) -> Option<(Str
         return None;
     }
     let memory = Value::from(format!("{}Mi", wanted.div_ceil(MEBIBYTE)));
-    set_resource(ctx, it, texts::RAISE_LIMIT.into(), ["limits", "memory"], memory)
+    set(ctx, it, texts::RAISE_LIMIT.into(), ["resources", "limits", "memory"], memory)
 }
 
-/// Offers to set one of a container's requests or limits.
-pub(crate) fn set_resource(
+/// Offers to set one value of a container, such as a request or the port of a probe.
+pub(crate) fn set(
     ctx: Context<'_>,
     it: PodContainer<'_>,
     label: Message,
-    [list, resource]: [&'static str; 2],
-    amount: Value,
+    [field, group, key]: [&'static str; 3],
+    value: Value,
 ) -> Option<(String, Remedy)> {
-    let resources = Value::map([(list, Value::map([(resource, amount.clone())]))]);
-    let line = local_image::change_command(ctx, it, "resources", resources)?;
-    let path = format!("{}.resources.{list}.{resource}", in_owner(ctx, it)?.0);
-    let edit = FileEdit::set(ctx.top_owner(it.object), path, &amount);
-    Some((ctx.format(label), edit.remedy(line)))
+    let patch = Value::map([(group, Value::map([(key, value.clone())]))]);
+    change(ctx, it, label, (field, patch), &[(&format!(".{group}.{key}"), value)])
+}
+
+/// Offers to merge a patch into a field of a container, and to set paths below it in the file.
+pub(crate) fn change(
+    ctx: Context<'_>,
+    it: PodContainer<'_>,
+    label: Message,
+    (field, patch): (&'static str, Value),
+    in_file: &[(&str, Value)],
+) -> Option<(String, Remedy)> {
+    let line = local_image::change_command(ctx, it, field, patch)?;
+    let (path, _) = in_owner(ctx, it)?;
+    let edit = |(below, value): &(&str, Value)| {
+        FileEdit::set(ctx.top_owner(it.object), format!("{path}.{field}{below}"), value)
+    };
+    let edits = in_file.iter().map(edit).collect();
+    Some((ctx.format(label), Remedy::Install { examples: Vec::new(), line, edits }))
 }
 
 /// Returns the path of a container in its workload, and what is written there.
-pub(crate) fn in_owner(ctx: Context<'_>, it: PodContainer<'_>) -> Option<(String, Value)> {
+fn in_owner(ctx: Context<'_>, it: PodContainer<'_>) -> Option<(String, Value)> {
     let owner = ctx.top_owner(it.object);
     let template = template_path(owner.resource().info().kind);
     let written = owner.to_value();

@@ -1,7 +1,7 @@
 //! Diagnosis of failing startup, liveness and readiness probes, each with its last response.
 
 use orrery_api::types::ContainerStateTerminated;
-use orrery_api::{Codec, Timestamp, Value, Verbatim};
+use orrery_api::{Timestamp, Value, Verbatim};
 use orrery_kubelet::ProbeKind;
 use orrery_kubelet::failure::{Cause, ProbeFailure};
 use orrery_lang::shorten;
@@ -24,23 +24,14 @@ struct Failed<'a> {
     message: &'a Verbatim,
 }
 
-/// Returns a probe's name in a container's spec.
-const fn field(probe: ProbeKind) -> &'static str {
-    match probe {
-        ProbeKind::Startup => "startupProbe",
-        ProbeKind::Liveness => "livenessProbe",
-        ProbeKind::Readiness => "readinessProbe",
-    }
-}
-
 /// Diagnoses a running container by its probes.
 pub(crate) fn failing(ctx: Context<'_>, it: PodContainer<'_>) -> Option<Diagnosis> {
     let started = it.status.state.running.as_ref()?.started_at;
-    let spec = |probe: ProbeKind| it.spec.other(field(probe));
+    let spec = |probe: ProbeKind| it.spec.other(probe.field());
     let liveness = spec(ProbeKind::Liveness);
     let period = liveness.and_then(|probe| probe.at("periodSeconds").as_int()).unwrap_or(0);
     let judge = |failed: Failed<'_>| match is_warming_up(ctx, it, failed) {
-        true => ctx.diagnosis(texts::starting(field(failed.probe), &it.spec.name)),
+        true => ctx.diagnosis(texts::starting(failed.probe.field(), &it.spec.name)),
         false => of_failure(ctx, it, failed),
     };
     // A wrong address stays wrong, so its failure counts however long ago it was tried.
@@ -60,13 +51,13 @@ pub(crate) fn failing(ctx: Context<'_>, it: PodContainer<'_>) -> Option<Diagnosi
     let delay = spec(probe)?.at("initialDelaySeconds").as_int().unwrap_or(0);
     Some(match failure(ctx, it, probe) {
         Some(failed) => judge(failed),
-        None => ctx.diagnosis(texts::probe_pending(field(probe), &it.spec.name, delay)),
+        None => ctx.diagnosis(texts::probe_pending(probe.field(), &it.spec.name, delay)),
     })
 }
 
 /// Returns whether a probe's failure is one that a healthy program causes while it starts.
 fn is_warming_up(ctx: Context<'_>, it: PodContainer<'_>, failed: Failed<'_>) -> bool {
-    let spec = it.spec.other(field(failed.probe));
+    let spec = it.spec.other(failed.probe.field());
     let seconds = |name: &str| spec.and_then(|it| it.at(name).as_int()).unwrap_or(0);
     let uptime = ctx.seconds_since(it.status.state.running.as_ref().and_then(|it| it.started_at));
     // The result of the last attempt stands for a whole period.
@@ -106,7 +97,7 @@ fn of_failure(ctx: Context<'_>, it: PodContainer<'_>, failed: Failed<'_>) -> Dia
     if may_be_upstream && let Some(found) = upstream::diagnose(ctx, it.object) {
         return found;
     }
-    let spec = it.spec.other(field(failed.probe)).unwrap_or(Value::null());
+    let spec = it.spec.other(failed.probe.field()).unwrap_or(Value::null());
     let found = ctx.diagnosis(fault(ctx, it, spec, failed));
     let behavior = it.behavior(ctx);
     let overrides = behavior.overrides();
@@ -114,7 +105,7 @@ fn of_failure(ctx: Context<'_>, it: PodContainer<'_>, failed: Failed<'_>) -> Dia
     let uptime = ctx.seconds_since(it.status.state.running.as_ref().and_then(|it| it.started_at));
     let is_slow = overrides.startup.as_secs() > uptime.max(0).unsigned_abs();
     let with_remedies = |mut found: Diagnosis| {
-        let probe = Probe { container: it, field: field(failed.probe), spec };
+        let probe = Probe { container: it, field: failed.probe.field(), spec };
         found.remedies.extend(probe.remedies(ctx, failed.cause));
         found
     };
@@ -142,15 +133,14 @@ fn of_failure(ctx: Context<'_>, it: PodContainer<'_>, failed: Failed<'_>) -> Dia
 fn volume_over_pages(it: PodContainer<'_>) -> Option<String> {
     let image = orrery_images::ResolvedImage::new(&it.spec.image);
     let pages = || image.files().iter().filter_map(|(path, _)| path.strip_suffix("/index.html"));
-    let spec = it.spec.dump();
-    let mut mounts = spec.at("volumeMounts").items().iter();
+    let mut mounts = it.spec.volume_mounts.iter();
     let covers = |mount: &str| pages().any(|it| it == mount.trim_end_matches('/'));
     Some(mounts.find(|it| covers(it.at("mountPath").text()))?.at("name").text().to_owned())
 }
 
 /// Returns the sentences for the way in which a probe fails.
 fn fault(ctx: Context<'_>, it: PodContainer<'_>, spec: &Value, failed: Failed<'_>) -> texts::Fault {
-    let probe = field(failed.probe);
+    let probe = failed.probe.field();
     let container = it.spec.name.as_str();
     let action = action(it, spec);
     let host = connection(spec, "host").text();
@@ -234,11 +224,9 @@ fn loopback(ctx: Context<'_>, it: PodContainer<'_>, probe: &Value) -> Option<Dia
 
 /// Describes what a probe does: `GET :80/healthz`, `:5432` or its command.
 fn action(it: PodContainer<'_>, probe: &Value) -> String {
-    let port = |handler: &str| match probe.at(handler).at("port") {
-        Value::Null => None,
-        port => {
-            Some(port_number(it, port).map_or_else(|| port.text().to_owned(), |it| it.to_string()))
-        }
+    let port = |handler: &str| {
+        let port = Some(probe.at(handler).at("port")).filter(|it| !it.is_null())?;
+        Some(port_number(it, port).map_or_else(|| port.text().to_owned(), |it| it.to_string()))
     };
     if let Some(port) = port("httpGet") {
         return format!("GET :{port}{}", probe.at("httpGet").at("path").text());

@@ -3,10 +3,9 @@
 use orrery_api::Value;
 use orrery_images::Protocol;
 use orrery_kubelet::failure::ProbeFailure;
-use orrery_lang::Message;
 
 use super::container::PodContainer;
-use super::{Context, FileEdit, Remedy, exit, local_image, service, texts};
+use super::{Context, Remedy, exit, service, texts};
 
 /// One of a container's probes.
 #[derive(Clone, Copy)]
@@ -41,49 +40,23 @@ impl Probe<'_> {
         let is_alone = self.container.pod.spec.containers.len() == 1;
         let open = || is_alone.then(|| service::open_port(ctx, self.container.object))?;
         let port = known.or_else(open).filter(|it| Some(i64::from(*it)) != probed)?;
-        self.set(ctx, texts::probe_port(port), [handler, "port"], i64::from(port).into())
+        let path = [self.field, handler, "port"];
+        exit::set(ctx, self.container, texts::probe_port(port), path, i64::from(port).into())
     }
 
     fn root_path(self, ctx: Context<'_>) -> Option<(String, Remedy)> {
         if self.spec.at("httpGet").at("path").text() == "/" {
             return None;
         }
-        self.set(ctx, texts::PROBE_ROOT.into(), ["httpGet", "path"], "/".into())
+        let path = [self.field, "httpGet", "path"];
+        exit::set(ctx, self.container, texts::PROBE_ROOT.into(), path, "/".into())
     }
 
     fn port_only(self, ctx: Context<'_>) -> Option<(String, Remedy)> {
         let socket = Value::map([("port", self.spec.at("httpGet").at("port").clone())]);
         let patch = Value::map([("httpGet", Value::Null), ("tcpSocket", socket.clone())]);
-        let changes = [("tcpSocket", socket), ("httpGet", Value::Null)];
-        self.offer(ctx, texts::PROBE_PORT_ONLY.into(), patch, &changes)
-    }
-
-    fn set(
-        self,
-        ctx: Context<'_>,
-        label: Message,
-        [handler, key]: [&'static str; 2],
-        value: Value,
-    ) -> Option<(String, Remedy)> {
-        let patch = Value::map([(handler, Value::map([(key, value.clone())]))]);
-        self.offer(ctx, label, patch, &[(&format!("{handler}.{key}"), value)])
-    }
-
-    /// Returns a remedy that merges `patch` into the probe, and sets paths below it in the file.
-    fn offer(
-        self,
-        ctx: Context<'_>,
-        label: Message,
-        patch: Value,
-        changes: &[(&str, Value)],
-    ) -> Option<(String, Remedy)> {
-        let line = local_image::change_command(ctx, self.container, self.field, patch)?;
-        let probe = format!("{}.{}", exit::in_owner(ctx, self.container)?.0, self.field);
-        let owner = ctx.top_owner(self.container.object);
-        let edits = changes
-            .iter()
-            .map(|(below, value)| FileEdit::set(owner, format!("{probe}.{below}"), value))
-            .collect();
-        Some((ctx.format(label), Remedy::Install { examples: Vec::new(), line, edits }))
+        let edits = [(".tcpSocket", socket), (".httpGet", Value::Null)];
+        let label = texts::PROBE_PORT_ONLY.into();
+        exit::change(ctx, self.container, label, (self.field, patch), &edits)
     }
 }

@@ -1,6 +1,6 @@
 //! Diagnosis of a pod that has no node.
 
-use orrery_api::types::{Container, ContainerStatus, Node, Pod, Taint};
+use orrery_api::types::{Container, ContainerStatus, Node, Pod, PodSpec, Taint};
 use orrery_api::{Object, Resource, TypedCause, Verbatim, volumes};
 use orrery_cluster::Component;
 use orrery_rules::MODEST_REQUESTS;
@@ -142,11 +142,12 @@ fn lower_request(ctx: Context<'_>, object: &Object, resource: &str) -> Option<(S
     let is_too_large = |it: &&Container| {
         it.resources.requests.get(resource).is_some_and(|it| it.value() > largest)
     };
-    let spec = object.get::<Pod>()?.spec.containers.iter().find(is_too_large)?;
-    let status = ContainerStatus::default();
-    let container = PodContainer::new(object, spec, &status)?;
+    let pod = object.get::<Pod>()?;
+    let spec = pod.spec.containers.iter().find(is_too_large)?;
+    let status = &ContainerStatus::default();
+    let container = PodContainer { object, pod, spec, status, is_init: false };
     let label = texts::request_instead(modest);
-    super::exit::set_resource(ctx, container, label, ["requests", resource], modest.into())
+    super::exit::set(ctx, container, label, ["resources", "requests", resource], modest.into())
 }
 
 /// Diagnoses a pod that selects no node, or only nodes that refuse it.
@@ -167,16 +168,19 @@ fn no_candidate(ctx: Context<'_>, pod: &Pod) -> Option<Diagnosis> {
             false => ctx.diagnosis(texts::node_selector(&super::pairs(selector))),
         });
     };
-    let repels = |taint: &&Taint| {
-        taint.effect != "PreferNoSchedule"
-            && !pod.spec.tolerations.iter().any(|toleration| toleration.tolerates(taint))
-    };
-    let taint = closest.get::<Node>()?.spec.taints.iter().find(repels)?;
+    let taint = repelling_taint(closest, &pod.spec)?;
     let is_condition = taint.key.starts_with("node.kubernetes.io/");
     let of_node = is_condition.then(|| super::diagnose(ctx, closest)).flatten();
     let of_node = of_node.map(|found| found.effect(ctx.format(texts::NO_OTHER_NODE)));
     let taint = self::taint(taint);
     of_node.or_else(|| Some(ctx.diagnosis(texts::taint(&taint, closest.name()))))
+}
+
+/// Returns the first taint that keeps the pods of a spec off a node.
+pub(crate) fn repelling_taint<'a>(node: &'a Object, spec: &PodSpec) -> Option<&'a Taint> {
+    node.get::<Node>()?.spec.taints.iter().find(|taint| {
+        taint.effect != "PreferNoSchedule" && !spec.tolerations.iter().any(|it| it.tolerates(taint))
+    })
 }
 
 /// Replaces the fix by what the cluster autoscaler reports, if it has considered the pod.

@@ -4,15 +4,14 @@
 //! as it counts them, and a workload is judged only at rest.
 
 use orrery_api::labels::Selector;
-use orrery_api::types::{Node, Pod, TopologySpreadConstraint};
+use orrery_api::types::{Pod, TopologySpreadConstraint};
 use orrery_api::{Key, Object, Resource, Str, Timestamp, Value};
 use orrery_app::Template;
-use orrery_scheduler::plugins::matches_node_affinity;
+use orrery_scheduler::{node_info::HOSTNAME, plugins::matches_node_affinity};
 use orrery_sim::{SharedSort, Time};
 
-use super::{Context, Diagnosis, FileEdit, Remedy, shell, texts};
+use super::{Context, Diagnosis, FileEdit, Remedy, scheduling, shell, texts};
 
-const HOSTNAME: &str = "kubernetes.io/hostname";
 const TEMPLATE_HASH: &str = "pod-template-hash";
 /// The number of nodes beyond which the spread is not measured.
 const NODES_MAX: usize = 200;
@@ -82,7 +81,11 @@ pub fn measure<'a>(ctx: Context<'a>, workload: &Object) -> Option<Spread<'a>> {
             constraint.as_ref().map_or_else(Selector::nothing, |it| selector(&it.1, newest));
         let domains = domains(ctx, &template, constraint.as_ref().map(|it| &it.1), &pods);
         let mut spread = Spread { domains, constraint, pods: pods.clone(), is_at_rest, selector };
-        spread.count(ctx, workload.namespace());
+        for pod in ctx.list(Resource::PODS, workload.namespace()) {
+            if let Some(at) = spread.domain_of(pod) {
+                spread.domains[at].pods += 1;
+            }
+        }
         spread
     };
     let constraints = template.spec.topology_spread_constraints.iter().cloned().enumerate();
@@ -114,11 +117,7 @@ fn domains(
     let mut domains: Vec<Domain> = Vec::new();
     for node in ctx.list(Resource::NODES, "") {
         let Some(name) = node.meta().label(key) else { continue };
-        let mut taints = node.get::<Node>().into_iter().flat_map(|it| it.spec.taints.iter());
-        let is_tolerated = taints.all(|taint| {
-            taint.effect == "PreferNoSchedule"
-                || template.spec.tolerations.iter().any(|it| it.tolerates(taint))
-        });
+        let is_tolerated = scheduling::repelling_taint(node, &template.spec).is_none();
         let is_eligible = (is_tolerated || !honors_taints)
             && (!honors_affinity
                 || matches_node_affinity(&template.spec, node.name(), &node.meta().labels));
@@ -149,14 +148,6 @@ impl Spread<'_> {
         };
         let node = &counted(object).filter(|_| is_selected)?.spec.node_name;
         self.domains.iter().position(|it| it.nodes.contains(node))
-    }
-
-    fn count(&mut self, ctx: Context<'_>, namespace: &str) {
-        for pod in ctx.list(Resource::PODS, namespace) {
-            if let Some(at) = self.domain_of(pod) {
-                self.domains[at].pods += 1;
-            }
-        }
     }
 
     pub fn counts(&self) -> Vec<u32> {

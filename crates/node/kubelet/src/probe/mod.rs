@@ -136,7 +136,7 @@ impl ProbeKind {
         }
     }
 
-    fn field(self) -> &'static str {
+    pub fn field(self) -> &'static str {
         match self {
             Self::Startup => "startupProbe",
             Self::Liveness => "livenessProbe",
