@@ -6,7 +6,7 @@ use orrery_finding_texts::{application as labels, rules as findings};
 use orrery_images::behavior::Behavior;
 
 use super::lacks::Need;
-use super::{Context, Diagnosis, ObjectRef, missing_images, needs, shell, texts, workload};
+use super::{Context, Diagnosis, ObjectRef, calls, missing_images, shell, texts, workload};
 
 /// The port of a stand-in for a database whose address names none.
 const DATABASE_PORT: u16 = 5432;
@@ -55,11 +55,7 @@ impl<'a> Unresolved<'a> {
         let source = self.call.source.to_string();
         let mut found =
             ctx.diagnosis(texts::no_callee(self.caller.name(), &self.call.label(), &source));
-        if let Some(meant) = self.call.near_miss() {
-            let name = match meant.namespace() == self.caller.namespace() {
-                true => meant.name().to_owned(),
-                false => format!("{}.{}", meant.name(), meant.namespace()),
-            };
+        if let Some(name) = calls::meant_host(&self.call, self.caller) {
             found.fix = format!("{} {}", ctx.format(findings::did_you_mean(&name)), found.fix);
         }
         if self.call.is_assumed() && !self.call.is_made_by_program {
@@ -125,7 +121,8 @@ impl<'a> Unresolved<'a> {
         let port = Value::map([("port", i64::from(self.port()).into())]);
         let spec =
             Value::map([("ports", vec![port].into()), ("selector", server.meta.labels.dump())]);
-        needs::create(("v1", "Service"), self.service.namespace(), self.service.name(), spec)
+        let service = &self.service;
+        shell::create(("v1", "Service"), service.namespace(), service.name(), ("spec", spec))
     }
 
     /// The Service keeps its configuration, so that applying the real one replaces its fields.

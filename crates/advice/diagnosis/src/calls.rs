@@ -27,11 +27,7 @@ pub fn call_notes(ctx: Context<'_>, object: &Object) -> Vec<CallNote> {
             let text = texts::skipped_call(&call.label(), &call.source.to_string());
             notes.push(CallNote { text: ctx.format(text), error: None });
         }
-        if let Some(service) = call.near_miss() {
-            let name = match service.namespace() == object.namespace() {
-                true => service.name().to_owned(),
-                false => format!("{}.{}", service.name(), service.namespace()),
-            };
+        if let Some(name) = meant_host(call, object) {
             let text = texts::call_near_miss(&call.label(), &call.source.to_string(), &name);
             notes.push(CallNote { text: ctx.format(text), error: None });
         }
@@ -45,6 +41,14 @@ pub fn call_notes(ctx: Context<'_>, object: &Object) -> Vec<CallNote> {
         notes.push(CallNote { text, error: None });
     }
     notes
+}
+
+/// Returns the name by which a caller reaches the Service that it probably means.
+pub(crate) fn meant_host(call: &Call, caller: &Object) -> Option<String> {
+    call.near_miss().map(|service| match service.namespace() == caller.namespace() {
+        true => service.name().to_owned(),
+        false => format!("{}.{}", service.name(), service.namespace()),
+    })
 }
 
 /// Returns an object's workload with the object's own calls, unless none is known.

@@ -39,9 +39,8 @@ pub(crate) fn diagnose(ctx: Context<'_>, entry: &Object) -> Option<Diagnosis> {
             }
             seen.push(key.clone());
             if let Some(found) = backend(ctx, key) {
-                return Some(
-                    found.effect(ctx.format(texts::backend_fails(key.name(), &rule.label()))),
-                );
+                let effect = texts::backend_fails(key.name(), &rule.label());
+                return Some(found.effect(ctx.format(effect)));
             }
         }
     }
@@ -65,7 +64,7 @@ pub(crate) fn unread_pattern(ctx: Context<'_>, ingress: &Object, rule: &Rule) ->
         changes.push((rule.path_field(), prefix.into()));
         changes.push((rule.path_field() + "Type", "Prefix".into()));
     }
-    let patch = ctx.run(texts::CORRECT_PATH, shell::replace_fields(ingress, changes));
+    let patch = ctx.run(texts::CORRECT_PATH, shell::patch_fields(ingress, "replace", changes));
     let found = ctx.diagnosis(texts::literal_star(&rule.path, prefix)).remedy(patch);
     Some(Diagnosis { origin, ..found })
 }
@@ -92,8 +91,8 @@ fn missing_backend(ctx: Context<'_>, entry: &Object, name: &str) -> Diagnosis {
 
 fn backend(ctx: Context<'_>, key: &Key) -> Option<Diagnosis> {
     let object = ctx.get(Resource::SERVICES, key.namespace(), key.name())?;
-    let body = object.get::<Service>().filter(|it| it.spec.kind != "ExternalName")?;
-    let mut found = service::backends(ctx, object, body).filter(Diagnosis::is_fault)?;
+    object.get::<Service>().filter(|it| it.spec.kind != "ExternalName")?;
+    let mut found = service::backends(ctx, object).filter(Diagnosis::is_fault)?;
     found.origin.get_or_insert_with(|| ObjectRef::of(object));
     Some(found)
 }

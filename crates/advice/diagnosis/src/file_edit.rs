@@ -75,9 +75,7 @@ impl FieldEdit {
     /// Returns a manifest with the change; `None` unless it has exactly one such object.
     pub fn apply(&self, text: &str) -> Option<String> {
         let documents = read(text).0;
-        let is_it = |it: &Value| {
-            it.at("kind").text() == self.kind && it.at("metadata").at("name").text() == self.name
-        };
+        let is_it = |it: &Value| super::lacks::defines(it, &self.kind, &self.name);
         let mut found = documents.iter().enumerate().filter(|(_, it)| is_it(&it.value));
         let (index, _) = found.next().filter(|_| found.next().is_none())?;
         let path = Path::parse(&self.path).0;

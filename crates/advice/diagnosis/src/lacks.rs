@@ -202,6 +202,11 @@ pub(crate) fn remedy(needs: &[Need], repeats: &[String], retries: &[String]) -> 
     Remedy::Install { examples, line: lines.join(" && "), edits }
 }
 
+/// Returns whether a document has this kind and this name.
+pub(crate) fn defines(document: &Value, kind: &str, name: &str) -> bool {
+    document.at("kind").text() == kind && document.at("metadata").at("name").text() == name
+}
+
 /// Returns the spec of a document's pods; null if it has none.
 pub(crate) fn pod_spec(document: &Value) -> &Value {
     document.at_path(template_path(document.at("kind").text())).at("spec")

@@ -3,7 +3,7 @@
 use orrery_api::{Codec, Object, Resource, Value};
 use orrery_finding_texts::application;
 
-use super::lacks::Need;
+use super::lacks::{Need, defines};
 use super::texts::Fault;
 use super::{Context, Diagnosis, Remedy, shell, texts, zones};
 
@@ -55,14 +55,12 @@ pub(crate) fn diagnose(ctx: Context<'_>, object: &Object) -> Option<Diagnosis> {
     let document = object.to_value();
     let needs = of(ctx, &document, &[]);
     let Some(found) = needs.first().and_then(|need| need.faults.first()) else {
-        if let Some(found) = refused_route(ctx, object) {
-            return Some(found);
-        }
-        let gateways =
-            ctx.resource(GATEWAY_VERSION, "Gateway").filter(|_| info.kind != "Gateway")?;
-        let mut parents = parents(&document);
-        return parents
-            .find_map(|it| super::diagnose(ctx, ctx.get(gateways, it.namespace, it.name)?));
+        return refused_route(ctx, object).or_else(|| {
+            let gateways =
+                ctx.resource(GATEWAY_VERSION, "Gateway").filter(|_| info.kind != "Gateway")?;
+            parents(&document)
+                .find_map(|it| super::diagnose(ctx, ctx.get(gateways, it.namespace, it.name)?))
+        });
     };
     let remedy = ctx.offer(application::PROVIDE, super::lacks::remedy(&needs, &[], &[]));
     if !can_install(ctx) {
@@ -152,11 +150,6 @@ pub(crate) fn lacks_metrics(ctx: Context<'_>, autoscaler: &Value) -> bool {
     reads_usage && ctx.get(Resource::APISERVICES, "", "v1beta1.metrics.k8s.io").is_none()
 }
 
-fn lacks_gateway_api(ctx: Context<'_>) -> bool {
-    let definition = format!("gateways.{GATEWAY_GROUP}");
-    ctx.get(Resource::CUSTOMRESOURCEDEFINITIONS, "", &definition).is_none()
-}
-
 fn is_nginx(class: &Object) -> bool {
     class.part("spec").at("controller").text() == INGRESS_NGINX
 }
@@ -182,8 +175,8 @@ fn ingress(ctx: Context<'_>, document: &Value) -> Vec<Need> {
         None if named == own => {}
         None if named.is_empty() && annotated == NGINX => {}
         None if !named.is_empty() => {
-            let spec = Value::map([("controller", INGRESS_NGINX.into())]);
-            let line = create(("networking.k8s.io/v1", "IngressClass"), "", named, spec);
+            let spec = ("spec", Value::map([("controller", INGRESS_NGINX.into())]));
+            let line = shell::create(("networking.k8s.io/v1", "IngressClass"), "", named, spec);
             needs.push(class(application::class_served_by_nginx(named), line));
         }
         _ => {
@@ -220,20 +213,18 @@ fn gateway_api(ctx: Context<'_>, document: &Value, defined: &[Value]) -> Vec<Nee
         ctx.get(ctx.resource(GATEWAY_VERSION, kind)?, namespace, name)
     };
     let exists = |kind: &str, namespace: &str, name: &str| {
-        let is_it = |it: &Value| {
-            it.at("kind").text() == kind && it.at("metadata").at("name").text() == name
-        };
-        stored(kind, namespace, name).is_some() || defined.iter().any(is_it)
+        stored(kind, namespace, name).is_some() || defined.iter().any(|it| defines(it, kind, name))
     };
     let own_class = |fault: Fault| {
-        let spec = Value::map([("controllerName", GATEWAY_FABRIC.into())]);
-        let line = create((GATEWAY_VERSION, "GatewayClass"), "", NGINX, spec);
+        let spec = ("spec", Value::map([("controllerName", GATEWAY_FABRIC.into())]));
+        let line = shell::create((GATEWAY_VERSION, "GatewayClass"), "", NGINX, spec);
         (!exists("GatewayClass", "", NGINX))
             .then(|| need(ctx, "GatewayClass", document, line, fault))
     };
     let kind = document.at("kind").text();
     let class = document.at("spec").at("gatewayClassName").text();
-    let is_installed = !lacks_gateway_api(ctx);
+    let definition = format!("gateways.{GATEWAY_GROUP}");
+    let is_installed = ctx.get(Resource::CUSTOMRESOURCEDEFINITIONS, "", &definition).is_some();
     let mut needs = Vec::new();
     if !is_installed {
         needs.push(install(ctx, &GATEWAY_API, document, texts::no_gateway_api(kind)));
@@ -291,7 +282,7 @@ fn create_gateway(parent: &Parent<'_>) -> String {
     ]);
     let spec =
         Value::map([("gatewayClassName", NGINX.into()), ("listeners", vec![listener].into())]);
-    create((GATEWAY_VERSION, "Gateway"), parent.namespace, parent.name, spec)
+    shell::create((GATEWAY_VERSION, "Gateway"), parent.namespace, parent.name, ("spec", spec))
 }
 
 /// Diagnoses a route that its Gateway's controller has not accepted.
@@ -309,25 +300,4 @@ fn refused_route(ctx: Context<'_>, object: &Object) -> Option<Diagnosis> {
     });
     let fault = texts::route_refused(object.name(), refusal.at("message").text());
     Some(ctx.diagnosis(fault).remedy(remove_port))
-}
-
-/// Returns the command that creates an object for which kubectl has no subcommand.
-pub(crate) fn create(
-    (version, kind): (&str, &str),
-    namespace: &str,
-    name: &str,
-    spec: Value,
-) -> String {
-    let metadata = Value::map([("name", name.into())]);
-    let object = Value::map([
-        ("apiVersion", version.into()),
-        ("kind", kind.into()),
-        ("metadata", metadata),
-        ("spec", spec),
-    ]);
-    format!(
-        "printf %s {} | kubectl create -f -{}",
-        shell::word(&object.to_json()),
-        shell::namespace_flag(namespace)
-    )
 }

@@ -9,8 +9,8 @@ use orrery_terminal::results::Failure;
 
 use super::State;
 use super::claim::{self, NO_PROVISIONER};
-use super::lacks::{Need, pod_spec};
-use super::shell::{namespace_flag, word};
+use super::lacks::{Need, defines, pod_spec};
+use super::shell::{create, namespace_flag, word};
 use super::{Context, Diagnosis, texts};
 
 /// The value of every key and credential.
@@ -35,10 +35,12 @@ enum Content {
     Registry(String),
     /// The value of a PriorityClass.
     Priority,
-    /// The fields of a kind that `kubectl create` has no subcommand for, as JSON.
-    Fields(String),
-    /// The fields of a volume, with the name and the class of its claim.
-    Volume { fields: String, claim: String, class: String },
+    /// The provisioner of a StorageClass.
+    Class(String),
+    /// The spec of a claim.
+    Claim(Value),
+    /// The spec of a volume, with the name and the class of its claim.
+    Volume { spec: Value, claim: String, class: String },
 }
 
 /// The missing objects found so far.
@@ -106,10 +108,8 @@ impl<'a> Placeholders<'a> {
             }
             Content::Keys(_) => absent,
             Content::Priority => texts::priority_class(name),
-            Content::Fields(_) if *resource == Resource::PERSISTENTVOLUMECLAIMS => {
-                texts::claim_missing(name, namespace)
-            }
-            Content::Fields(_) => texts::class_missing(name),
+            Content::Class(_) => texts::class_missing(name),
+            Content::Claim(_) => texts::claim_missing(name, namespace),
             Content::Volume { claim, class, .. } if class.is_empty() => texts::no_class(claim),
             Content::Volume { claim, class, .. } => texts::no_volume(claim, class),
         };
@@ -146,11 +146,8 @@ impl<'a> Placeholders<'a> {
         if account != "default" {
             self.add_empty(Resource::SERVICEACCOUNTS, namespace, account);
         }
-        self.add(
-            Resource::PRIORITYCLASSES,
-            ("", spec.at("priorityClassName").text()),
-            Content::Priority,
-        );
+        let class = spec.at("priorityClassName").text();
+        self.add(Resource::PRIORITYCLASSES, ("", class), Content::Priority);
         for it in references::required_config(spec) {
             let existing = self.ctx.get(it.resource, namespace, it.name);
             let mounted = it.mounted_keys.iter().filter(|_| existing.is_none());
@@ -193,8 +190,7 @@ impl<'a> Placeholders<'a> {
                 ("accessModes", vec![Value::from("ReadWriteOnce")].into()),
                 ("resources", Value::map([("requests", requests)])),
             ]);
-            let fields = format!(r#""spec":{}"#, spec.to_json());
-            self.add(resource, (namespace, name), Content::Fields(fields));
+            self.add(resource, (namespace, name), Content::Claim(spec.clone()));
             self.add_storage(&Value::map([("spec", spec)]), namespace, name);
         }
     }
@@ -208,14 +204,12 @@ impl<'a> Placeholders<'a> {
         let class = volumes::class_of(claim);
         let is_default = |class: &Value| {
             let annotations = class.at("metadata").at("annotations");
-            volumes::DEFAULT_CLASS.iter().any(|key| annotations.at(key).text() == "true")
+            class.at("kind").text() == "StorageClass"
+                && volumes::DEFAULT_CLASS.iter().any(|key| annotations.at(key).text() == "true")
         };
         let has_default = || {
             ctx.list(Resource::STORAGECLASSES, "").any(|it| is_default(&it.to_value()))
-                || self
-                    .defined
-                    .iter()
-                    .any(|it| it.at("kind").text() == "StorageClass" && is_default(it))
+                || self.defined.iter().any(is_default)
         };
         if !spec.at("volumeName").is_empty()
             || claim::has_volume(ctx, claim)
@@ -225,14 +219,12 @@ impl<'a> Placeholders<'a> {
         {
             return;
         }
-        let existing = ctx.get(Resource::STORAGECLASSES, "", class).map(Object::to_value);
         let driver = ctx.list(Resource::CSIDRIVERS, "").next().filter(|_| !class.is_empty());
-        let provisioner = match &existing {
-            Some(class) => class.at("provisioner").text(),
+        let provisioner = match ctx.get(Resource::STORAGECLASSES, "", class) {
+            Some(class) => class.part("provisioner").text(),
             None => driver.map_or(NO_PROVISIONER, Object::name),
         };
-        let fields = format!(r#""provisioner":{}"#, Value::from(provisioner).to_json());
-        self.add(Resource::STORAGECLASSES, ("", class), Content::Fields(fields));
+        self.add(Resource::STORAGECLASSES, ("", class), Content::Class(provisioner.to_owned()));
         if provisioner == NO_PROVISIONER {
             self.add_volume(claim, namespace, name, false);
         }
@@ -264,17 +256,13 @@ impl<'a> Placeholders<'a> {
             let holder = [("name", claim_name.as_str().into()), ("namespace", namespace.into())];
             *volume.entry("claimRef") = Value::map(holder);
         }
-        let fields = format!(r#""spec":{}"#, volume.to_json());
         let class = volumes::class_of(claim).to_owned();
-        let content = Content::Volume { fields, claim: claim_name, class };
+        let content = Content::Volume { spec: volume, claim: claim_name, class };
         self.add(Resource::PERSISTENTVOLUMES, ("", &name), content);
     }
 
     fn is_defined(&self, resource: Resource, name: &str) -> bool {
-        self.defined.iter().any(|it| {
-            it.at("kind").text() == resource.info().kind
-                && it.at("metadata").at("name").text() == name
-        })
+        self.defined.iter().any(|it| defines(it, resource.info().kind, name))
     }
 
     fn add(&mut self, resource: Resource, (namespace, name): (&str, &str), content: Content) {
@@ -342,13 +330,12 @@ impl<'a> Placeholders<'a> {
                 word(server)
             ),
             Content::Priority => format!("kubectl create priorityclass {target} --value=1000"),
-            Content::Fields(fields) | Content::Volume { fields, .. } => {
-                let is_class = *resource == Resource::STORAGECLASSES;
-                let version = if is_class { "storage.k8s.io/v1" } else { "v1" };
-                let head = format!(r#""apiVersion":"{version}","kind":"{}""#, info.kind);
-                let json = format!(r#"{{{head},"metadata":{{"name":"{name}"}},{fields}}}"#);
-                let flag = namespace_flag(namespace);
-                format!("printf %s {} | kubectl create -f -{flag}", word(&json))
+            Content::Class(provisioner) => {
+                let field = ("provisioner", provisioner.as_str().into());
+                create(("storage.k8s.io/v1", info.kind), namespace, name, field)
+            }
+            Content::Claim(spec) | Content::Volume { spec, .. } => {
+                create(("v1", info.kind), namespace, name, ("spec", spec.clone()))
             }
         }
     }

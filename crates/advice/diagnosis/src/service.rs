@@ -9,7 +9,7 @@ use orrery_rules::near_miss::is_near;
 use orrery_sim::SharedSort;
 
 use super::{Context, Diagnosis, FileEdit, Remedy};
-use super::{container, pairs, pod, rules, shell, texts, workload};
+use super::{container, needs, pairs, pod, rules, shell, texts, workload};
 
 /// Maximum number of nearly matching pods shown.
 const NEAR_MATCHES_MAX: usize = 3;
@@ -23,8 +23,8 @@ const STARTUP_SECONDS: i64 = 10;
 const USUAL_PORTS: [u16; 11] = [80, 8080, 3000, 5000, 8000, 5678, 9376, 3306, 5432, 6379, 27017];
 
 pub(super) fn diagnose(ctx: Context<'_>, object: &Object) -> Option<Diagnosis> {
-    let service = object.get::<Service>().filter(|it| it.spec.kind != "ExternalName")?;
-    let found = [backends(ctx, object, service), balancer(ctx, object)];
+    object.get::<Service>().filter(|it| it.spec.kind != "ExternalName")?;
+    let found = [backends(ctx, object), balancer(ctx, object)];
     // A load balancer's reported failure comes first, and its mere absence last.
     let has_failed = found[1].as_ref().is_some_and(|it| !it.evidence.is_empty());
     found.into_iter().skip(usize::from(has_failed)).flatten().next()
@@ -48,24 +48,20 @@ pub struct LabelRow {
 /// Compares a Service's selector with the pods that nearly match it.
 pub fn near_matches(ctx: Context<'_>, namespace: &str, name: &str) -> Vec<LabelComparison> {
     let object = ctx.get(Resource::SERVICES, namespace, name);
-    let found = object.and_then(|object| backends(ctx, object, object.get::<Service>()?));
-    found.map(|found| found.near_matches).unwrap_or_default()
+    object.and_then(|object| backends(ctx, object)).map_or_default(|found| found.near_matches)
 }
 
 /// Diagnoses the pods behind a Service.
-pub(super) fn backends(ctx: Context<'_>, object: &Object, service: &Service) -> Option<Diagnosis> {
-    let labels = &service.spec.selector;
+pub(super) fn backends(ctx: Context<'_>, object: &Object) -> Option<Diagnosis> {
+    let labels = &object.get::<Service>()?.spec.selector;
     let namespace = object.namespace();
     if labels.is_empty() {
-        let is_its_slice = |slice: &Object| {
-            let owner = slice.meta().labels.get("kubernetes.io/service-name");
-            owner.is_some_and(|owner| owner == object.name())
-        };
+        let is_its_slice =
+            |it: &Object| it.meta().label("kubernetes.io/service-name") == Some(object.name());
         let has_slices = ctx.list(Resource::ENDPOINTSLICES, namespace).any(is_its_slice);
         return (!has_slices).then(|| ctx.diagnosis(texts::no_selector(object.name())));
     }
-    let selector = Selector::from_map(labels);
-    let matching = || live_pods(ctx, namespace).filter(|it| selector.matches(&it.meta().labels));
+    let matching = || selected_pods(ctx, object);
     if matching().any(pod::is_ready) {
         return ready_backends(ctx, object, matching().take(SELECTED_MAX).collect());
     }
@@ -134,22 +130,19 @@ fn narrow_selector(ctx: Context<'_>, service: &Object, owner: &Object) -> Option
 
 /// Returns what a client of a Service waits for: an unready pod, or the Service if it has no pod.
 pub(super) fn awaited<'a>(ctx: Context<'a>, object: &'a Object) -> Option<&'a Object> {
-    let labels = Some(&object.get::<Service>()?.spec.selector).filter(|it| !it.is_empty())?;
-    let selector = Selector::from_map(labels);
-    let pods =
-        || live_pods(ctx, object.namespace()).filter(|it| selector.matches(&it.meta().labels));
+    object.get::<Service>().filter(|it| !it.spec.selector.is_empty())?;
+    let pods = || selected_pods(ctx, object);
     (!pods().any(pod::is_ready)).then(|| pods().next().unwrap_or(object))
 }
 
-/// Returns the first few pods of a Service that are not ready.
-pub(super) fn unready_pods<'a>(
+/// Returns the pods that a Service selects and that have not ended.
+pub(super) fn selected_pods<'a>(
     ctx: Context<'a>,
     service: &Object,
 ) -> impl Iterator<Item = &'a Object> + use<'a> {
     let selector = service.get::<Service>().map(|it| Selector::from_map(&it.spec.selector));
-    let is_selected = move |pod: &Object| selector.iter().any(|it| it.matches(&pod.meta().labels));
-    let pods = live_pods(ctx, service.namespace());
-    pods.filter(move |it| is_selected(it) && !pod::is_ready(it)).take(workload::PODS_MAX)
+    let is_selected = move |pod: &&Object| selector.iter().any(|it| it.matches(&pod.meta().labels));
+    live_pods(ctx, service.namespace()).filter(is_selected)
 }
 
 fn live_pods<'a>(ctx: Context<'a>, namespace: &str) -> impl Iterator<Item = &'a Object> + use<'a> {
@@ -198,7 +191,6 @@ fn no_match(ctx: Context<'_>, selector: &StrMap, namespace: &str) -> Diagnosis {
     near.retain(|(score, _)| *score == best);
     Diagnosis {
         near_matches: near.iter().map(|(_, pod)| comparison(selector, pod)).collect(),
-        origin: None,
         ..found.effect(ctx.format(texts::NO_ENDPOINTS))
     }
 }
@@ -287,7 +279,7 @@ pub(super) fn open_port(ctx: Context<'_>, object: &Object) -> Option<u16> {
 }
 
 fn balancer(ctx: Context<'_>, object: &Object) -> Option<Diagnosis> {
-    if !super::needs::lacks_address(&object.to_value()) {
+    if !needs::lacks_address(&object.to_value()) {
         return None;
     }
     let failures = ["SyncLoadBalancerFailed", "AllocationFailed", "LoadBalancerFailed"];
@@ -300,9 +292,9 @@ fn balancer(ctx: Context<'_>, object: &Object) -> Option<Diagnosis> {
         None if ctx.last_event(object, &["EnsuringLoadBalancer"]).is_some() => {
             ctx.diagnosis(texts::balancer_pending())
         }
-        None if super::needs::is_metallb_starting(ctx) => ctx.diagnosis(texts::metallb_starting()),
-        None => ctx
-            .diagnosis(texts::no_balancer(object.name()))
-            .remedy(super::needs::install_metallb(ctx)),
+        None if needs::is_metallb_starting(ctx) => ctx.diagnosis(texts::metallb_starting()),
+        None => {
+            ctx.diagnosis(texts::no_balancer(object.name())).remedy(needs::install_metallb(ctx))
+        }
     })
 }

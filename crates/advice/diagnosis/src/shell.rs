@@ -19,12 +19,8 @@ pub fn kubectl(verb: &str, object: &Object, rest: &str) -> String {
     line.trim_end().to_owned()
 }
 
-/// Returns the command that replaces fields, each named by a path such as `spec.volumes[0]`.
-pub(crate) fn replace_fields(object: &Object, changes: Vec<(String, Value)>) -> String {
-    patch_fields(object, "replace", changes)
-}
-
-/// Returns the command that applies one operation of JSON Patch to some fields.
+/// Returns the command that applies one operation of JSON Patch to some fields, each named by a
+/// path such as `spec.volumes[0]`.
 pub(crate) fn patch_fields(object: &Object, op: &str, changes: Vec<(String, Value)>) -> String {
     let operation = |(path, value): (String, Value)| {
         let pointer = format!("/{}", path.replace(['.', '['], "/").replace(']', ""));
@@ -42,6 +38,21 @@ pub(crate) fn set_in_spec(document: &Value, field: &'static str, value: &str) ->
     let namespace = namespace_flag(meta.at("namespace").text());
     let patch = Value::map([("spec", Value::map([(field, value.into())]))]);
     format!("kubectl patch {target}{namespace} --type=merge -p {}", word(&patch.to_json()))
+}
+
+/// Returns the command that creates an object for which kubectl has no subcommand. It has one
+/// field besides its metadata.
+pub(crate) fn create(
+    (version, kind): (&str, &str),
+    namespace: &str,
+    name: &str,
+    field: (&str, Value),
+) -> String {
+    let metadata = ("metadata", Value::map([("name", name.into())]));
+    let object =
+        Value::map([("apiVersion", version.into()), ("kind", kind.into()), metadata, field]);
+    let json = word(&object.to_json());
+    format!("printf %s {json} | kubectl create -f -{}", namespace_flag(namespace))
 }
 
 #[cfg(test)]

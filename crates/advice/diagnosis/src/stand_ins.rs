@@ -15,12 +15,7 @@ pub(crate) fn volume(
     named: &str,
     found: Diagnosis,
 ) -> Diagnosis {
-    let all = object.get::<Pod>().into_iter().flat_map(|pod| pod.spec.volumes.iter());
-    let mut sources = all.map(|it| (it, source_of(ctx, object, it)));
-    let Some((volume, (_, source))) = sources.find(|(_, (name, _))| name == named) else {
-        return found;
-    };
-    let name = volume.at("name").text();
+    let Some((name, source)) = source_of(ctx, object, named) else { return found };
     let found = match (volumes::unsimulated_source(&source), source.at("nfs").at("server").as_str())
     {
         (Some(kind), _) => ctx.diagnosis(texts::unsimulated_volume(name, kind)).limit(),
@@ -48,9 +43,7 @@ fn node_without_driver<'a>(ctx: Context<'_>, pod: &'a Object, source: &Value) ->
 
 /// Diagnoses a volume whose path is not on the node, and offers to create a missing directory.
 pub(crate) fn host_path(ctx: Context<'_>, object: &Object, named: &str, node: &str) -> Diagnosis {
-    let all = object.get::<Pod>().into_iter().flat_map(|pod| pod.spec.volumes.iter());
-    let mut sources = all.map(|it| source_of(ctx, object, it));
-    let line = sources.find(|(name, _)| name == named).and_then(|(_, source)| {
+    let line = source_of(ctx, object, named).and_then(|(_, source)| {
         let is_directory = source.at("hostPath").at("type").text() == "Directory";
         let kind = if is_directory { "hostPath" } else { "local" };
         let path = source.at(kind).at("path").as_str().filter(|it| it.starts_with('/'))?;
@@ -61,30 +54,31 @@ pub(crate) fn host_path(ctx: Context<'_>, object: &Object, named: &str, node: &s
     ctx.diagnosis(texts::host_path(named, node)).remedy(remedy)
 }
 
-/// Returns the name and the spec of a volume's PersistentVolume, or else the volume's own.
-fn source_of(ctx: Context<'_>, pod: &Object, volume: &Value) -> (String, Value) {
-    let bound = || {
+/// Returns the pod's name for the volume that the kubelet names, with the spec of its
+/// PersistentVolume or else its own.
+fn source_of<'a>(ctx: Context<'_>, pod: &'a Object, named: &str) -> Option<(&'a str, Value)> {
+    let bound = |volume: &Value| {
         let claim = volumes::claim_of(pod.name(), volume)?;
         let claim = ctx.get(Resource::PERSISTENTVOLUMECLAIMS, pod.namespace(), &claim)?;
-        ctx.get(
-            Resource::PERSISTENTVOLUMES,
-            "",
-            claim.to_value().at("spec").at("volumeName").text(),
-        )
+        ctx.get(Resource::PERSISTENTVOLUMES, "", volumes::bound_volume(claim)?.name())
     };
-    match bound() {
-        Some(bound) => (bound.name().to_owned(), bound.to_value().at("spec").clone()),
-        None => (volume.at("name").text().to_owned(), volume.clone()),
-    }
+    pod.get::<Pod>()?.spec.volumes.iter().find_map(|volume| {
+        let name = volume.at("name").text();
+        match bound(volume) {
+            Some(bound) => (bound.name() == named).then(|| (name, bound.part("spec").clone())),
+            None => (name == named).then(|| (name, volume.clone())),
+        }
+    })
 }
 
 fn empty_dir(ctx: Context<'_>, pod: &Object, name: &str) -> Option<(String, Remedy)> {
     let owner = ctx.top_owner(pod);
     let template = Template::of(owner)?;
     let at = template.spec.volumes.iter().position(|it| it.at("name").text() == name)?;
-    let path = template_path(owner.resource().info().kind).join(".");
+    let start = template_path(owner.resource().info().kind).join(".");
+    let path = format!("{start}.spec.volumes[{at}]");
     let volume = Value::map([("emptyDir", Fields::new().into()), ("name", name.into())]);
-    let line = shell::replace_fields(owner, vec![(format!("{path}.spec.volumes[{at}]"), volume)]);
+    let line = shell::patch_fields(owner, "replace", vec![(path, volume)]);
     change_template(ctx, pod, texts::USE_EMPTY_DIR, line)
 }
 
@@ -110,12 +104,8 @@ pub(crate) fn program(ctx: Context<'_>, it: PodContainer<'_>, code: i32) -> Opti
     ]);
     let patch = local_image::patch_flag(owner.resource().info().kind, it.list(), container);
     let line = shell::kubectl("patch", owner, &patch);
-    Some(ctx.diagnosis(fault).remedy(change_template(
-        ctx,
-        it.object,
-        texts::USE_STAND_IN_PROGRAM,
-        line,
-    )))
+    let remedy = change_template(ctx, it.object, texts::USE_STAND_IN_PROGRAM, line);
+    Some(ctx.diagnosis(fault).remedy(remedy))
 }
 
 /// Returns the remedy that changes the template of a pod's workload, if that replaces the pod.

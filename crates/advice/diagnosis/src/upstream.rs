@@ -1,6 +1,6 @@
 //! Follows a failing probe through the calls that it needs, to the Service that is at fault.
 
-use orrery_api::types::{Container, Pod, Service};
+use orrery_api::types::{Container, Pod};
 use orrery_api::{Key, Object, Resource};
 use orrery_app::{Call, calls_of_pod};
 use orrery_cluster::Cluster;
@@ -8,7 +8,7 @@ use orrery_images::assumed::probes;
 use orrery_images::behavior::Behavior;
 use orrery_lang::Lang;
 
-use super::{Context, Diagnosis, ObjectRef, service, texts};
+use super::{Context, Diagnosis, ObjectRef, service, texts, workload};
 
 /// The most Services that are followed.
 const HOPS_MAX: usize = 8;
@@ -17,7 +17,7 @@ const HOPS_MAX: usize = 8;
 pub(crate) fn diagnose(ctx: Context<'_>, pod: &Object) -> Option<Diagnosis> {
     let chain = chain(ctx, pod)?;
     let root = chain.last()?;
-    let mut found = service::backends(ctx, root, root.get::<Service>()?)?;
+    let mut found = service::backends(ctx, root)?;
     found.origin.get_or_insert_with(|| ObjectRef::of(root));
     let effect = texts::probe_needs(ctx.top_owner(pod).name(), chain[0].name());
     Some(found.effect(ctx.format(effect)))
@@ -40,7 +40,9 @@ fn chain<'a>(ctx: Context<'a>, pod: &Object) -> Option<Vec<&'a Object>> {
             return None;
         }
         chain.push(service);
-        next = service::unready_pods(ctx, service).find_map(|pod| needed_service(ctx, pod));
+        // None of its pods is ready, or it would not be in the chain.
+        let mut pods = service::selected_pods(ctx, service).take(workload::PODS_MAX);
+        next = pods.find_map(|pod| needed_service(ctx, pod));
     }
     Some(chain)
 }

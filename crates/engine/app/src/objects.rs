@@ -121,7 +121,7 @@ pub struct Location {
 }
 
 impl Location {
-    pub(crate) fn new(object: &Object, path: &str) -> Self {
+    pub fn new(object: &Object, path: &str) -> Self {
         Self { object: ObjectRef::of(object), path: Path::parse(path) }
     }
 }

@@ -4,7 +4,7 @@ use orrery_api::{Object, Step, Str, Value};
 use orrery_edit::value_at;
 use orrery_manifest::{Document, read, to_yaml};
 
-use crate::shell;
+use crate::{lacks::defines, shell};
 
 #[derive(Clone, Debug)]
 pub struct Change {
@@ -59,10 +59,9 @@ impl Change {
     /// Returns the workload's document with its index, and the path of the map that gets the field.
     fn locate(&self, text: &str) -> Option<(usize, Document, Vec<Step>)> {
         let is_workload = |document: &Document| {
-            let meta = document.value.at("metadata");
-            document.value.at("kind").text() == self.workload.resource().info().kind
-                && meta.at("name").text() == self.workload.name()
-                && meta.at("namespace").as_str().is_none_or(|it| it == self.workload.namespace())
+            let namespace = document.value.at("metadata").at("namespace").as_str();
+            defines(&document.value, self.workload.resource().info().kind, self.workload.name())
+                && namespace.is_none_or(|it| it == self.workload.namespace())
         };
         let (documents, None) = read(text) else { return None };
         let (index, document) = documents.into_iter().enumerate().find(|it| is_workload(&it.1))?;

@@ -113,13 +113,12 @@ impl RootCause {
             is_injected: pod.is_some_and(|pod| crash::is_injected(ctx, pod)),
         };
         if let Some((ingress, rule)) = findings.unread_pattern() {
-            root.fields.push(field(ingress, &rule.path_field()));
+            root.fields.push(Location::new(ingress, &rule.path_field()));
             root.workload = Some(ingress.clone());
             root.pod = None;
         }
-        root.fields.extend(
-            hop.call.iter().filter(|_| root.missing.is_some()).map(|it| it.source.location.clone()),
-        );
+        let unresolved = hop.call.iter().filter(|_| root.missing.is_some());
+        root.fields.extend(unresolved.map(|it| it.source.location.clone()));
         root.fields.extend(field_on_the_way(findings, &root));
         root.fields.extend(root.fields_of_outage());
         if root.is_injected {
@@ -127,7 +126,7 @@ impl RootCause {
             root.fields.clear();
         } else if root.diagnosis.is_some() {
             let objects = origin.into_iter().chain(workload);
-            root.fields.extend(objects.map(|it| field(it, "metadata.name")));
+            root.fields.extend(objects.map(|it| Location::new(it, "metadata.name")));
         }
         root
     }
@@ -176,7 +175,7 @@ impl RootCause {
         match self.outage {
             None => Vec::new(),
             Some(Outage::ScaledToZero | Outage::OnlyPodOn(_)) => {
-                vec![field(template.workload, "spec.replicas")]
+                vec![Location::new(template.workload, "spec.replicas")]
             }
             Some(Outage::OutOfMemory(at)) => vec![of_container(at, "resources.limits.memory")],
             Some(Outage::NoImage(at)) => vec![of_container(at, "image")],
@@ -188,10 +187,6 @@ impl RootCause {
             }
         }
     }
-}
-
-fn field(object: &Object, path: &str) -> Location {
-    Location { object: ObjectRef::of(object), path: Path::parse(path) }
 }
 
 /// Returns the diagnosis of the object that the failure points to.
@@ -209,8 +204,7 @@ fn diagnose(findings: &Findings, scaled_down: Option<&Object>, lang: Lang) -> Op
         (Cause::NoService, _) => callees::of_call(ctx, findings.caller(hop)?, hop.call.as_ref()?),
         (_, Some(CallError::Silent(name))) => node::outage(ctx, name),
         (cause, _) if cause == Cause::PortClosed || findings.lacks_endpoints() => {
-            let object = findings.service()?;
-            service::backends(ctx, object, object.get::<Service>()?)
+            service::backends(ctx, findings.service()?)
         }
         (Cause::ContainerDown | Cause::InFlightAtExit | Cause::NotListeningYet, _) => {
             let pod = findings.pod.as_ref()?;
@@ -264,7 +258,7 @@ fn field_on_the_way(findings: &Findings, root: &RootCause) -> Option<Location> {
         CallError::NoPods(..) if root.workload.is_none() => {
             let service = findings.service()?;
             let (label, _) = service.get::<Service>()?.spec.selector.iter().next()?;
-            Some(field(service, &format!("spec.selector[{label}]")))
+            Some(Location::new(service, &format!("spec.selector[{label}]")))
         }
         CallError::Closed(..) | CallError::NoPort(..) => {
             let service = findings.service()?;
@@ -273,7 +267,7 @@ fn field_on_the_way(findings: &Findings, root: &RootCause) -> Option<Location> {
             let at = ports.iter().position(|port| port.port == called).unwrap_or(0);
             let has_target = ports.get(at)?.target_port != orrery_api::IntOrString::Int(called);
             let name = if has_target && ports[at].port == called { "targetPort" } else { "port" };
-            Some(field(service, &format!("spec.ports[{at}].{name}")))
+            Some(Location::new(service, &format!("spec.ports[{at}].{name}")))
         }
         _ => None,
     }
