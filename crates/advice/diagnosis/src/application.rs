@@ -268,17 +268,14 @@ impl Survey {
         self.notes.extend(refusal.take_undefined_kinds(ctx));
         let Some(file) = refusal.file.take().filter(|_| !refusal.errors.is_empty()) else { return };
         let cause = texts::apply_refused(&file);
+        let refused = |fix| ctx.diagnosis(Fault { state: State::Failed, cause, fix });
         if refusal.was_too_early(ctx) {
-            let fix = texts::CAME_LATER.into();
-            let found = ctx.diagnosis(Fault { state: State::Failed, cause, fix });
             let again = ctx.run(texts::REPEAT_APPLY, refusal.line);
-            self.problems.push(Problem::general(found.remedy(again)));
+            self.problems.push(Problem::general(refused(texts::CAME_LATER.into()).remedy(again)));
             return;
         }
-        let fix = texts::APPLY_AGAIN.into();
-        let found = ctx.diagnosis(Fault { state: State::Failed, cause, fix });
         let edit = ctx.offer(texts::EDIT_FILE, Remedy::EditFile(file));
-        let found = found.evidence(refusal.evidence()).remedy(edit);
+        let found = refused(texts::APPLY_AGAIN.into()).evidence(refusal.evidence()).remedy(edit);
         self.problems.push(Problem { is_refusal: true, ..Problem::general(found) });
     }
 
@@ -312,18 +309,14 @@ impl Survey {
     /// Adds an object's fault, unless its cause is listed.
     fn add(&mut self, ctx: Context<'_>, object: &Object, diagnosis: Diagnosis) {
         let origin = diagnosis.origin.as_ref().and_then(|id| ctx.stored(id));
-        let root = ObjectRef::of(ctx.top_owner(origin.unwrap_or(object)));
-        let is_same = |known: &Problem| match &known.root {
-            Some(other) => *other == root,
+        let root = Some(ObjectRef::of(ctx.top_owner(origin.unwrap_or(object))));
+        let is_same = |known: &Problem| match known.root {
+            Some(_) => known.root == root,
             None => known.diagnosis.cause == diagnosis.cause,
         };
         if !self.problems.iter().any(is_same) {
             let subject = Some(ObjectRef::of(object));
-            self.problems.push(Problem {
-                subject,
-                root: Some(root),
-                ..Problem::general(diagnosis)
-            });
+            self.problems.push(Problem { diagnosis, subject, is_refusal: false, root });
         }
     }
 }

@@ -49,16 +49,11 @@ impl Manifests {
                 let text = file.and_then(|file| terminal.file(file));
                 let absent = text.map(|text| self.absent(ctx, text)).unwrap_or_default();
                 if !absent.is_empty() || !later.iter().any(|it| it.results.creates_objects()) {
+                    let errors = run.results.failures().iter().take(DOCUMENTS_MAX);
                     refusals.push(Refusal {
                         line: file.map_or_else(|| typed.to_owned(), apply_line),
                         file: text.and(file).map(Str::from),
-                        errors: run
-                            .results
-                            .failures()
-                            .iter()
-                            .take(DOCUMENTS_MAX)
-                            .cloned()
-                            .collect(),
+                        errors: errors.cloned().collect(),
                         absent,
                     });
                 }

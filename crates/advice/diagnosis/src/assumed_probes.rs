@@ -1,7 +1,7 @@
 //! Finds the HTTP probes that pass only because an unknown program is assumed to serve every path.
 
 use orrery_api::types::{Container, Pod};
-use orrery_api::{Object, Resource};
+use orrery_api::{Object, Resource, Value};
 use orrery_cluster::Cluster;
 use orrery_images::assumed;
 use orrery_images::behavior::Behavior;
@@ -25,11 +25,8 @@ pub(crate) fn images_of(cluster: &Cluster, object: &Object) -> Vec<String> {
         let behavior = Behavior::of(container, &pod.spec, object.meta(), cluster.profiles());
         behavior.is_assumed() && behavior.stated("status").is_none()
     };
-    let probed = pod.spec.containers.iter().filter(|it| has_http_probe(it));
+    let is_http = |probe: &Value| !probe.at("httpGet").is_null();
+    let probed = pod.spec.containers.iter().filter(|it| assumed::probes(it).any(is_http));
     let own = probed.filter(|it| !assumed::is_addon(&it.image));
     own.filter(is_assumed).map(|it| it.image.to_string()).collect()
-}
-
-fn has_http_probe(container: &Container) -> bool {
-    assumed::probes(container).any(|probe| !probe.at("httpGet").is_null())
 }

@@ -1,6 +1,5 @@
 //! Diagnosis of a PersistentVolumeClaim that has no volume.
 
-use orrery_api::types::Pod;
 use orrery_api::{Object, Resource, volumes};
 
 use super::placeholders::{Placeholders, REPLICAS_MAX};
@@ -33,12 +32,12 @@ pub(crate) fn diagnose(ctx: Context<'_>, claim: &Object) -> Option<Diagnosis> {
     let failure = event.filter(|it| it.is_warning && it.cause.is_none());
     let found = if !volume.is_empty() {
         let is_binding = is_new && ctx.get(Resource::PERSISTENTVOLUMES, "", volume).is_some();
-        ctx.diagnosis(if is_binding {
-            texts::claim_binding()
-        } else {
-            texts::named_volume(name, volume)
-        })
-        .remedy(match_class(ctx, &value).filter(|_| !is_binding))
+        match is_binding {
+            true => ctx.diagnosis(texts::claim_binding()),
+            false => {
+                ctx.diagnosis(texts::named_volume(name, volume)).remedy(match_class(ctx, claim))
+            }
+        }
     } else if volumes::waits_for_consumer(class.as_ref()) && user(ctx, claim).is_none() {
         ctx.diagnosis(texts::no_consumer(name))
     } else if has_volume(ctx, &value) {
@@ -86,11 +85,10 @@ fn with_volumes(ctx: Context<'_>, claim: &Object, found: Diagnosis) -> Diagnosis
 }
 
 /// Offers to change the class of the volume that a claim names. A claim's own cannot change.
-fn match_class(ctx: Context<'_>, claim: &orrery_api::Value) -> Option<(String, super::Remedy)> {
-    let volume =
-        ctx.get(Resource::PERSISTENTVOLUMES, "", claim.at("spec").at("volumeName").text())?;
-    let class = volumes::class_of(claim);
-    if volumes::class_of(&volume.to_value()) == class {
+fn match_class(ctx: Context<'_>, claim: &Object) -> Option<(String, super::Remedy)> {
+    let volume = ctx.get(Resource::PERSISTENTVOLUMES, "", volumes::bound_volume(claim)?.name())?;
+    let class = volumes::class_name(claim);
+    if volumes::class_name(volume) == class {
         return None;
     }
     let path = "spec.storageClassName".to_owned();
@@ -130,8 +128,6 @@ pub(crate) fn user<'a>(ctx: Context<'a>, claim: &Object) -> Option<&'a Object> {
     if claim.resource() != Resource::PERSISTENTVOLUMECLAIMS {
         return None;
     }
-    ctx.list(Resource::PODS, claim.namespace()).find(|object| {
-        let mut all = object.get::<Pod>().into_iter().flat_map(|pod| pod.spec.volumes.iter());
-        all.any(|it| volumes::claim_of(object.name(), it).is_some_and(|it| it == claim.name()))
-    })
+    let mut pods = ctx.list(Resource::PODS, claim.namespace());
+    pods.find(|pod| volumes::claims_of(pod).any(|it| it.name() == claim.name()))
 }

@@ -9,25 +9,13 @@ use orrery_sim::HostId;
 use super::texts::{self, Fault};
 use super::{Context, Diagnosis, ObjectRef, Remedy, machine, shell};
 
-/// Words the fault of the node with a name.
-type NodeFault = fn(&str) -> Fault;
-
-/// The conditions that report a fault when they are true.
-static PRESSURES: [(&str, NodeFault); 3] = [
-    ("DiskPressure", texts::disk_pressure),
-    ("MemoryPressure", texts::memory_pressure),
-    ("NetworkUnavailable", texts::no_route),
-];
-
 pub(crate) fn diagnose(ctx: Context<'_>, object: &Object) -> Option<Diagnosis> {
     let name = object.name();
     let node = object.get::<Node>()?;
-    let pressure = || {
-        PRESSURES.iter().find_map(|(kind, text)| {
-            let mut conditions = node.status.conditions.iter();
-            let condition = conditions.find(|it| it.kind == *kind && it.status == "True")?;
-            Some(ctx.diagnosis(text(name)).evidence(&condition.message))
-        })
+    let pressure = |kind: &str, fault: fn(&str) -> Fault| {
+        let mut conditions = node.status.conditions.iter();
+        let condition = conditions.find(|it| it.kind == kind && it.status == "True")?;
+        Some(ctx.diagnosis(fault(name)).evidence(&condition.message))
     };
     let cordon = || {
         let uncordon = Remedy::Run(format!("kubectl uncordon {}", shell::word(name)));
@@ -37,7 +25,9 @@ pub(crate) fn diagnose(ctx: Context<'_>, object: &Object) -> Option<Diagnosis> {
     outage(ctx, name)
         .or_else(|| machine_fault(ctx, name, None))
         .or_else(|| not_ready(ctx, name))
-        .or_else(pressure)
+        .or_else(|| pressure("DiskPressure", texts::disk_pressure))
+        .or_else(|| pressure("MemoryPressure", texts::memory_pressure))
+        .or_else(|| pressure("NetworkUnavailable", texts::no_route))
         .or_else(cordon)
 }
 
@@ -59,15 +49,15 @@ pub(crate) fn outage(ctx: Context<'_>, name: &str) -> Option<Diagnosis> {
         let start = Remedy::StartKubelet(name.into());
         ctx.diagnosis(texts::kubelet_stopped(name)).remedy(ctx.offer(texts::START_KUBELET, start))
     } else {
-        let ready = ready_condition(ctx, name).filter(|(status, _)| *status == "Unknown")?;
-        ctx.diagnosis(texts::no_heartbeat(name)).evidence(ready.1)
+        let message = ready_message(ctx, name, "Unknown")?;
+        ctx.diagnosis(texts::no_heartbeat(name)).evidence(message)
     };
     Some(Diagnosis { origin: Some(ObjectRef::new(Resource::NODES, "", name)), ..found })
 }
 
 /// Returns the fault that a node's kubelet reports in its Ready condition.
 pub(crate) fn not_ready(ctx: Context<'_>, name: &str) -> Option<Diagnosis> {
-    let (_, message) = ready_condition(ctx, name).filter(|(status, _)| *status == "False")?;
+    let message = ready_message(ctx, name, "False")?;
     let kubelet = ctx.cluster.topology().host(name).and_then(|host| ctx.cluster.kubelet(host));
     let lacks_network = kubelet.is_some_and(|it| it.lacks_network(ctx.cluster.now()));
     let text = if lacks_network { texts::no_cni } else { texts::not_ready };
@@ -147,9 +137,8 @@ fn finding(
     Some(Diagnosis { remedies: head.remedy.into_iter().collect(), ..found.evidence(&evidence) })
 }
 
-/// Returns the status and message of a node's Ready condition.
-fn ready_condition<'a>(ctx: Context<'a>, name: &str) -> Option<(&'a str, &'a str)> {
+/// Returns the message of a node's Ready condition, if it has this status.
+fn ready_message<'a>(ctx: Context<'a>, name: &str, status: &str) -> Option<&'a str> {
     let node = ctx.get(Resource::NODES, "", name)?.get::<Node>()?;
-    let ready = node.condition("Ready")?;
-    Some((&ready.status, &ready.message))
+    Some(&node.condition("Ready").filter(|it| it.status == status)?.message)
 }

@@ -106,12 +106,9 @@ fn countdown(ctx: Context<'_>, name: &str, pods: &[&Object]) -> Option<Outlook> 
         return (!is_overdue)
             .then(|| timed(texts::until_not_ready, due.since(cluster.now()), period + MARGIN));
     }
-    let Some(taint) = node
-        .spec
-        .taints
-        .iter()
-        .find(|it| it.effect == "NoExecute" && it.key.starts_with("node.kubernetes.io/"))
-    else {
+    let evicts =
+        |it: &&Taint| it.effect == "NoExecute" && it.key.starts_with("node.kubernetes.io/");
+    let Some(taint) = node.spec.taints.iter().find(evicts) else {
         return Some(untimed(texts::awaits_taint));
     };
     let (evicted, staying): (Vec<&Object>, Vec<&Object>) =

@@ -120,11 +120,9 @@ impl Trial {
     }
 
     fn examine(&mut self) -> Option<Verdict> {
-        let code = match self.copy.terminal().runs().get(self.run).map(|it| it.state) {
-            Some(RunState::Exited(code)) => Some(code),
-            _ => None,
-        };
-        self.clean = if code.is_some() && !self.has_fault() { self.clean + 1 } else { 0 };
+        let run = self.copy.terminal().runs().get(self.run);
+        let has_ended = run.is_some_and(|it| matches!(it.state, RunState::Exited(_)));
+        self.clean = if has_ended && !self.has_fault() { self.clean + 1 } else { 0 };
         if self.clean == CLEAN_MIN {
             self.broken = self.find_broken();
             return self.broken.is_empty().then_some(Verdict::Works);

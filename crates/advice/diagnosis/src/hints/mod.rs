@@ -184,7 +184,6 @@ fn of_line(ctx: Context<'_>, run: &Run, line: &Line) -> Option<RunHint> {
 }
 
 fn of_object(ctx: Context<'_>, object: &Object) -> Option<RunHint> {
-    let key = object.key();
     match object.resource().info().kind {
         _ if object.meta().is_deleting() => None,
         "Service" if needs::lacks_address(&object.body_value()) && needs::lacks_balancer(ctx) => {
@@ -197,9 +196,10 @@ fn of_object(ctx: Context<'_>, object: &Object) -> Option<RunHint> {
         "PersistentVolumeClaim" => storage(ctx, object),
         "Pod" => {
             let pod = object.get::<Pod>().filter(|pod| pod.status.phase == "Pending")?;
-            let names = pod.spec.volumes.iter().filter_map(|it| volumes::claim_of(key.name(), it));
-            names
-                .filter_map(|it| ctx.get(Resource::PERSISTENTVOLUMECLAIMS, key.namespace(), &it))
+            volumes::claims_of(object)
+                .filter_map(|it| {
+                    ctx.get(Resource::PERSISTENTVOLUMECLAIMS, it.namespace(), it.name())
+                })
                 .find_map(|claim| storage(ctx, claim))
                 .or_else(|| nodes::in_object(ctx, ctx.top_owner(object)))
                 .or_else(|| nodes::extended_resource(ctx, pod))

@@ -5,11 +5,11 @@ use orrery_api::{Object, Resource, Value};
 use orrery_cluster::Cluster;
 use orrery_finding_texts::hints as texts;
 use orrery_lang::{Lang, Message};
+use orrery_scheduler::node_info::HOSTNAME;
 
 use super::{Role, RunHint};
 use crate::{Context, lacks, shell};
 
-const HOSTNAME: &str = "kubernetes.io/hostname";
 /// Maximum number of nodes that are named.
 const NAMES_MAX: usize = 8;
 
@@ -106,9 +106,7 @@ fn is_name_character(c: char) -> bool {
 }
 
 fn is_unknown(ctx: Context<'_>, name: &str) -> bool {
-    let has_name = |node: &Object| {
-        node.name() == name || node.meta().labels.get(HOSTNAME).is_some_and(|it| it == name)
-    };
+    let has_name = |node: &Object| node.name() == name || node.meta().label(HOSTNAME) == Some(name);
     name.starts_with(|c: char| c.is_ascii_alphabetic())
         && name.chars().all(is_name_character)
         && ctx.cluster.topology().host(name).is_none()

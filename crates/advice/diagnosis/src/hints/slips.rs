@@ -55,12 +55,9 @@ pub(super) fn hints(ctx: Context<'_>, run: &Run) -> Vec<RunHint> {
                 }
             }
             Cause::UnknownCommand(name) => {
-                let meant = help::suggestions(name).into_iter().find(|it| is_slip(name, it));
-                hints.extend(
-                    meant.map(|it| {
-                        corrected(&texts::misspelled_verb(name, it), &run.line, name, it)
-                    }),
-                );
+                if let Some(it) = help::suggestions(name).into_iter().find(|it| is_slip(name, it)) {
+                    hints.push(corrected(&texts::misspelled_verb(name, it), &run.line, name, it));
+                }
             }
             Cause::Other | Cause::Unreadable(_) => {
                 hints.extend(of_flag(&run.line).or_else(|| of_exec(&run.line)))

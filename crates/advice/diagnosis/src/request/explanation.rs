@@ -220,10 +220,8 @@ fn fix(findings: &Findings, workload: Option<&Object>) -> (Texts, Option<(Change
                 return (texts::FIX_FIRST_START, None);
             }
             let probe = probe(findings, &own(&[]).unwrap_or_default());
-            return (
-                texts::FIX_PROBE,
-                change(container, ("readinessProbe", probe), texts::ADD_PROBE),
-            );
+            let change = change(container, ("readinessProbe", probe), texts::ADD_PROBE);
+            return (texts::FIX_PROBE, change);
         }
         (Cause::ErrorStatus, _) if has_empty_root(findings) => {
             let hook = own(&["lifecycle"]).is_none().then(page_hook);
@@ -309,11 +307,8 @@ fn is_first_pod(findings: &Findings, workload: &Object) -> bool {
     /// The seconds in which a new workload's pods are created.
     const CREATION_SECONDS: i64 = 2;
     let created = |it: &Object| it.meta().creation_timestamp.map_or(0, |time| time.0);
-    findings.is_starting()
-        && findings
-            .pod
-            .as_ref()
-            .is_some_and(|it| created(it) - created(workload) <= CREATION_SECONDS)
+    let came_with_it = |pod: &Object| created(pod) - created(workload) <= CREATION_SECONDS;
+    findings.is_starting() && findings.pod.as_ref().is_some_and(came_with_it)
 }
 
 /// Returns a readiness probe for the port of a container at which the request failed.

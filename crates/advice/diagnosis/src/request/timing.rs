@@ -120,10 +120,8 @@ impl Sample {
 
     /// Returns whether all parties are in `state`.
     fn all_are(&self, state: bool) -> bool {
-        [self.is_serving, Some(self.is_endpoint), self.is_in_rules]
-            .iter()
-            .flatten()
-            .all(|it| *it == state)
+        let parties = [self.is_serving, Some(self.is_endpoint), self.is_in_rules];
+        parties.iter().flatten().all(|it| *it == state)
     }
 
     /// Returns whether nothing is under way: all is well, or nothing leads to the pod.
