@@ -220,8 +220,8 @@ impl StressTest {
     pub fn progress(&self) -> Progress {
         let searches = || self.searches.iter().flatten();
         let tables = self.tables.iter().chain(self.baseline.iter().flat_map(Baseline::tables));
-        let of_search = |it: &Search| it.progress(self.tables[it.workload].progress().1);
-        let parts = tables.map(RunTable::progress).chain(searches().map(of_search));
+        let of_search = |it: &Search| it.progress(self.tables[it.workload].run_count());
+        let parts = tables.map(|it| (it.done, it.run_count())).chain(searches().map(of_search));
         let (done, total) =
             parts.fold((0, 0), |sum, part| (sum.0 + part.0 as u32, sum.1 + part.1 as u32));
         let has_rows = self.searches.is_some();
@@ -291,14 +291,11 @@ impl StressTest {
             }
             for cause in other.causes().into_iter().filter(|it| *it != Cause::OtherWorkload) {
                 if other.severity(cause) >= severity && !self.is_accepted(at, cause) {
-                    let failed = other.outcomes().filter(|(.., it)| it.incident(cause).is_some());
-                    rows.extend(failed.map(|(disruption, ..)| disruption));
+                    rows.extend(other.failed(cause).map(|(disruption, ..)| disruption));
                 }
             }
         }
-        table.outcomes().all(|(disruption, _, outcome)| {
-            outcome.incident(Cause::OtherWorkload).is_none() || rows.contains(&disruption)
-        })
+        table.failed(Cause::OtherWorkload).all(|(disruption, ..)| rows.contains(&disruption))
     }
 }
 

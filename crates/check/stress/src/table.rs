@@ -61,11 +61,6 @@ impl RunTable {
         self.done == self.outcomes.len()
     }
 
-    /// Returns the runs that have ended, and all runs.
-    pub(crate) fn progress(&self) -> (usize, usize) {
-        (self.done, self.outcomes.len())
-    }
-
     /// Returns whether a disruption is among its rows.
     pub(crate) fn has(&self, disruption: Disruption) -> bool {
         self.tested.options.disruptions.contains(&disruption)
@@ -157,6 +152,11 @@ impl RunTable {
         })
     }
 
+    /// Returns those of the outcomes that have failures of a cause.
+    pub(crate) fn failed(&self, cause: Cause) -> impl Iterator<Item = (Disruption, u32, &Outcome)> {
+        self.outcomes().filter(move |(.., it)| it.incident(cause).is_some())
+    }
+
     /// Returns the causes so far: those at rest, then by the first row that has them.
     pub(crate) fn causes(&self) -> Vec<Cause> {
         let mut causes = self.tested.faults_at_rest().iter().map(|it| it.cause).collect();
@@ -170,9 +170,8 @@ impl RunTable {
     pub(crate) fn severity(&self, cause: Cause) -> Severity {
         let tested = &self.tested;
         if let Some(change) = &self.change {
-            let runs = self.outcomes().filter(|(.., it)| it.incident(cause).is_some());
-            let all =
-                runs.map(|(.., it)| (cause.definition().severity_in_change)(change, it.run.mark));
+            let severity = cause.definition().severity_in_change;
+            let all = self.failed(cause).map(|(.., it)| severity(change, it.run.mark));
             return all.max().unwrap_or_default();
         }
         if let Some(fault) = tested.fault_at_rest(cause) {
@@ -183,8 +182,7 @@ impl RunTable {
         let is_early = matches!(cause, Cause::NoProbe | Cause::ReadyTooEarly);
         let pace = release::pace(tested).filter(|_| is_early);
         let can_work = tested.can_work();
-        let runs = self.outcomes().filter(|(.., it)| it.incident(cause).is_some());
-        let impacts = runs.map(|(disruption, _, outcome)| Impact {
+        let impacts = self.failed(cause).map(|(disruption, _, outcome)| Impact {
             cause,
             disruption,
             mark: match pace.filter(|_| disruption == Disruption::RollingUpdate) {
@@ -202,7 +200,7 @@ impl RunTable {
     /// or loses data, or the change causes an outage.
     pub(crate) fn is_broken(&self, cause: Cause) -> bool {
         let is_error = self.severity(cause) == Severity::Error;
-        let mut runs = self.outcomes().filter(|(.., it)| it.incident(cause).is_some());
+        let mut runs = self.failed(cause);
         let is_of_change = self.change.is_some();
         let at_rest = self.tested.fault_at_rest(cause);
         let is_guessed = !is_of_change && at_rest.is_some_and(|it| it.is_guessed);
@@ -230,8 +228,7 @@ impl RunTable {
 
     /// Returns the workload with the server whose runs have a cause.
     pub(crate) fn tested_for(&self, cause: Cause) -> Cow<'_, TestedWorkload> {
-        let runs = self.outcomes().filter(|(.., it)| it.incident(cause).is_some());
-        self.tested.for_seed(runs.map(|(_, seed, _)| seed).min().unwrap_or(1))
+        self.tested.for_seed(self.failed(cause).map(|(_, seed, _)| seed).min().unwrap_or(1))
     }
 
     /// Returns the line that a finding names.
@@ -254,13 +251,11 @@ impl RunTable {
         }
         let options = &self.tested.options;
         let done = &options.disruptions[..self.done / options.seeds as usize];
-        let runs = self.outcomes().filter(|(row, ..)| done.contains(row));
-        runs.filter(|(.., outcome)| outcome.incident(cause).is_some()).count()
+        self.failed(cause).filter(|(row, ..)| done.contains(row)).count()
     }
 
     /// Returns the number of runs that have failures of a cause. A fault at rest has at least one.
     pub(crate) fn runs_with(&self, cause: Cause) -> usize {
-        let runs = self.outcomes().filter(|(.., outcome)| outcome.incident(cause).is_some());
-        runs.count().max(usize::from(self.tested.fault_at_rest(cause).is_some()))
+        self.failed(cause).count().max(usize::from(self.tested.fault_at_rest(cause).is_some()))
     }
 }

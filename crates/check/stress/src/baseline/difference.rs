@@ -110,7 +110,7 @@ impl Difference {
 
 fn worse_runs(cause: Cause, own: &RunTable, other: &RunTable) -> Vec<Failure> {
     let mut failures = Vec::new();
-    for (disruption, seed, outcome) in own.outcomes().filter(|it| it.2.incident(cause).is_some()) {
+    for (disruption, seed, outcome) in own.failed(cause) {
         let row = other.row(disruption).and_then(Result::ok).unwrap_or_default();
         if !row.get(seed as usize - 1).is_some_and(|it| is_as_bad(it, outcome, cause)) {
             failures.push(Failure { disruption, seed, outcome: outcome.clone() });

@@ -69,7 +69,7 @@ impl Comparison {
             new.outcomes().any(|(own, _, it)| own == row && it.run.mark != Mark::NeverUp)
         };
         for cause in self.old.causes().into_iter().filter(|it| !causes.contains(it)) {
-            let mut failed = self.old.outcomes().filter(|(.., it)| it.incident(cause).is_some());
+            let mut failed = self.old.failed(cause);
             let is_retested =
                 failed.all(|(row, _, it)| it.run.mark == Mark::NeverUp || has_run(row));
             if is_retested && new.tested.can_work() {
