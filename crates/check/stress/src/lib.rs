@@ -103,7 +103,7 @@ impl StressTest {
     ///
     /// Fails if an option is invalid, or the input is empty, refused or beyond a limit.
     pub fn new(sources: Vec<Source>, options: Options) -> Result<Self, Error> {
-        let options = checked(options)?;
+        let options = checked(options, &[])?;
         let input = Input::load(sources, &options)?;
         let mut names = Name::all(&input, "");
         if names.is_empty() {
@@ -134,27 +134,23 @@ impl StressTest {
         let testbed = Arc::new(Testbed::new(&input, &options, &mut notes)?);
         let mut tables = Vec::new();
         let mut names = Vec::new();
-        let mut refusal = Error::new(texts::NO_WORKLOAD);
+        let mut obstacles = Vec::new();
         for name in chosen {
-            if let Some(reason) = &name.obstacle {
-                refusal = Error::new(reason.clone());
-                notes.not_tested(reason.clone());
-            }
+            obstacles.extend(name.obstacle.clone());
             let Some(index) = name.find(&input) else { continue };
             let tested =
                 TestedWorkload::new(input.clone(), options.clone(), testbed.clone(), index);
             if tested.pod_count() > PODS_MAX {
-                let reason = texts::too_many_pods(&name.shown, tested.pod_count(), PODS_MAX);
-                refusal = Error::new(reason.clone());
-                notes.not_tested(reason);
+                obstacles.push(texts::too_many_pods(&name.shown, tested.pod_count(), PODS_MAX));
                 continue;
             }
             tables.push(RunTable::new(tested));
             names.push(name.clone());
         }
         if tables.is_empty() {
-            return Err(refusal);
+            return Err(Error::new(obstacles.pop().unwrap_or(texts::NO_WORKLOAD.into())));
         }
+        obstacles.into_iter().for_each(|it| notes.not_tested(it));
         admission::check(&input, &testbed.boot(1), &mut notes)?;
         let is_tested =
             |workload: &Item| tables.iter().any(|it| it.tested.workload().id() == workload.id());
@@ -299,10 +295,10 @@ impl StressTest {
     }
 }
 
-/// Returns valid options, with their disruptions in the order of a report.
-fn checked(mut options: Options) -> Result<Options, Error> {
-    options.disruptions =
-        Disruption::ALL.into_iter().filter(|it| options.disruptions.contains(it)).collect();
+/// Returns valid options, with the `first` disruptions and then theirs in the order of a report.
+fn checked(mut options: Options, first: &[Disruption]) -> Result<Options, Error> {
+    let usual = Disruption::ALL.iter().filter(|it| options.disruptions.contains(it));
+    options.disruptions = first.iter().chain(usual).copied().collect();
     limits::check(&options)?;
     Ok(options)
 }

@@ -10,7 +10,7 @@ use std::sync::Arc;
 
 use super::cause::Cause;
 use super::change::{Pair, Versions, diff};
-use super::limits::{self, PODS_MAX};
+use super::limits::PODS_MAX;
 use super::names::Name;
 use super::table::{Executor, RunTable};
 use super::testbed::Testbed;
@@ -132,14 +132,6 @@ impl Baseline {
             comparison.fixed.iter().filter(|it| !it.is_chance).map(|it| (comparison.new, it.cause))
         })
     }
-}
-
-/// Returns valid options whose disruptions begin with those of a change.
-pub(crate) fn checked(mut options: Options) -> Result<Options, Error> {
-    let usual = Disruption::ALL.into_iter().filter(|it| options.disruptions.contains(it));
-    options.disruptions = Disruption::OF_CHANGE.into_iter().chain(usual).collect();
-    limits::check(&options)?;
-    Ok(options)
 }
 
 /// Returns the options without the disruptions of a change; `None` if they have no other.

@@ -87,7 +87,7 @@ impl StressTest {
     ///
     /// Fails if an option is invalid, or a version is unreadable or beyond a limit.
     pub fn of_change(old: Vec<Source>, new: Vec<Source>, options: Options) -> Result<Self, Error> {
-        let options = super::baseline::checked(options)?;
+        let options = super::checked(options, &Disruption::OF_CHANGE)?;
         let versions = Versions::load(old, new, &options)?;
         let mut names = Name::of_versions(&versions, "");
         for wanted in &options.workloads {

@@ -17,7 +17,7 @@ use orrery_lang::Lang;
 use orrery_load::input::Input;
 use orrery_load::words::{Error, Words, both, in_each, push_new};
 use orrery_load::{Gap, Repository, Unit};
-use orrery_report::{Options, Report, Source};
+use orrery_report::{Disruption, Options, Report, Source};
 
 /// Returns whether another unit tests a workload of this one.
 fn is_companion(unit: &Unit, name: &Name, input: &Input) -> bool {
@@ -51,9 +51,8 @@ impl Suite {
     ///
     /// Fails if an option is invalid, or no workload is left to test.
     pub fn new(repository: Repository, options: Options) -> Result<Self, Error> {
-        let options =
-            if repository.old.is_some() { baseline::checked(options) } else { checked(options) };
-        let mut suite = Self::empty(&repository, options?);
+        let first: &[_] = if repository.old.is_some() { &Disruption::OF_CHANGE } else { &[] };
+        let mut suite = Self::empty(&repository, checked(options, first)?);
         let mut has_objects = false;
         let mut is_compared = false;
         if let Some(old) = &repository.old {
