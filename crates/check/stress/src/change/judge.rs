@@ -18,12 +18,6 @@ pub(super) struct Step<'a> {
     pub to: &'a Revision,
 }
 
-/// Returns the number of the pod's port that a Service's port leads to, if the pod has one.
-fn number_in(workload: &Item, port: &Value) -> Option<i64> {
-    let target = ports::target_of(port);
-    ports::declaration(workload, target).map_or(target, |it| it.at("containerPort")).as_int()
-}
-
 impl Step<'_> {
     /// Returns whether another workload, or none, takes the place of the old one.
     pub(super) fn replaces_workload(self) -> bool {
@@ -130,8 +124,8 @@ impl Step<'_> {
             return false;
         };
         let used = ports::of(&self.from.input, old);
-        let number = number_in(old, port);
         let target = ports::target_of(port);
+        let number = ports::number_in(old, target);
         let was_open = ports::has_port(old, target)
             || used.iter().any(|it| number.is_some() && it.target.map(i64::from) == number);
         !was_open || ports::has_port(old, target) && !ports::has_port(new, target)

@@ -60,7 +60,7 @@ impl TestedWorkload {
             return self.add_fault(Fault { correction: Some(i64::from(target).into()), ..fault });
         }
         let name = blamed.name();
-        let evidence = match port.route(&input) {
+        let evidence = match port.routes(&input).next() {
             _ if !all().any(|it| self.covers(it, port)) => {
                 texts::policy_closed(name, &label, target)
             }
@@ -86,28 +86,20 @@ impl TestedWorkload {
         if port.target == Some(port.number()) || ports::has_port(self.workload(), number) {
             return None;
         }
-        rules(policy).iter().enumerate().filter(|it| !self.covers(it.1, port)).find_map(
-            |(at, rule)| {
-                let index =
-                    rule.at("ports").items().iter().position(|it| it.at("port") == number)?;
-                Some(format!("spec.ingress[{at}].ports[{index}].port"))
-            },
-        )
+        let mut closed = rules(policy).iter().enumerate().filter(|it| !self.covers(it.1, port));
+        closed.find_map(|(at, rule)| {
+            let index = rule.at("ports").items().iter().position(|it| it.at("port") == number)?;
+            Some(format!("spec.ingress[{at}].ports[{index}].port"))
+        })
     }
 
     /// Returns whether a rule applies to the pod's port behind a Service's.
     fn covers(&self, rule: &Value, port: &Port) -> bool {
         let target = i64::from(port.target.unwrap_or(0));
-        let includes = |allowed: &Value| {
-            let written = allowed.at("port");
-            let declared = ports::declaration(self.workload(), written);
-            match declared.map_or(written, |it| it.at("containerPort")).as_int() {
-                _ if written.is_null() => true,
-                Some(first) => {
-                    (first..=allowed.at("endPort").as_int().unwrap_or(first)).contains(&target)
-                }
-                None => false,
-            }
+        let includes = |it: &Value| match ports::number_in(self.workload(), it.at("port")) {
+            _ if it.at("port").is_null() => true,
+            Some(first) => (first..=it.at("endPort").as_int().unwrap_or(first)).contains(&target),
+            None => false,
         };
         let allowed = rule.at("ports").items();
         allowed.is_empty() || allowed.iter().any(|it| ports::is_tcp(it) && includes(it))
@@ -116,7 +108,7 @@ impl TestedWorkload {
     /// Returns whether a rule may describe whoever calls a port.
     fn admits(&self, rule: &Value, port: &Port) -> bool {
         let peers = rule.at("from").items();
-        let may_call = |peer: &Value| match port.route(&self.input) {
+        let may_call = |peer: &Value| match port.routes(&self.input).next() {
             _ if !peer.at("ipBlock").is_null() => true,
             Some(route) => self.may_be_controller(peer, route),
             None => port.demand != Demand::Exposed,

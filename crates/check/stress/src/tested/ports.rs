@@ -115,6 +115,11 @@ pub(crate) fn declaration<'a>(workload: &'a Item, target: &Value) -> Option<&'a 
     declared_ports(workload).find(|it| is_named_by(it, target))
 }
 
+/// Returns the number of a pod's port; `None` if no container has a port of that name.
+pub(crate) fn number_in(workload: &Item, target: &Value) -> Option<i64> {
+    declaration(workload, target).map_or(target, |it| it.at("containerPort")).as_int()
+}
+
 /// Returns the index of the regular container that declares a port, or is known to listen on it.
 pub(crate) fn container_at(workload: &Item, target: &Value) -> Option<usize> {
     let declares = |it: &Value| it.at("ports").items().iter().any(|it| is_named_by(it, target));
@@ -148,14 +153,13 @@ pub(crate) fn of(input: &Input, workload: &Item) -> Vec<Port> {
             if !is_tcp(value) || is_of_other {
                 continue;
             }
-            let declared = declaration(workload, target).map(|it| it.at("containerPort"));
             let mut port = Port {
                 service: at,
                 written: headless.unwrap_or(service).key(),
                 is_headless: headless.is_some(),
                 index,
                 value: value.clone(),
-                target: number_of(declared.unwrap_or(target)),
+                target: number_in(workload, target).and_then(|it| it.try_into().ok()),
                 demand: Demand::Unknown,
             };
             port.demand = port.find_demand(input, workload);
@@ -182,10 +186,10 @@ impl Port {
         self.demand == Demand::Scraped
     }
 
-    /// Returns the first Ingress or route that leads to it.
-    pub(super) fn route<'a>(&self, input: &'a Input) -> Option<&'a Route> {
+    /// Returns the Ingresses and the routes that lead to it.
+    pub(super) fn routes<'a>(&self, input: &'a Input) -> impl Iterator<Item = &'a Route> {
         let backend = (self.written.clone(), self.number());
-        input.app.routes.iter().find(|route| route.backends().any(|it| *it == backend))
+        input.app.routes.iter().filter(move |route| route.backends().any(|it| *it == backend))
     }
 
     pub(super) fn calls<'a>(&'a self, input: &'a Input) -> impl Iterator<Item = &'a Call> {
@@ -239,7 +243,7 @@ impl Port {
             && workload.containers().iter().all(|it| it.at("readinessProbe").is_null())
             && Protocol::of_port("", &[name], &[self.number()]).is_none();
         match () {
-            () if self.route(input).is_some() => Demand::Routed,
+            () if self.routes(input).next().is_some() => Demand::Routed,
             () if is_exposed && !is_scraped && !is_internal => Demand::Exposed,
             // A Job that makes a webhook's certificate names its Service, but is no user.
             () if is_called && !is_registered => Demand::Called,

@@ -3,7 +3,7 @@
 use super::draft::Edit;
 use super::labels::selects;
 use super::plan::{Situation, StepEdit, TemporaryEdit, written};
-use crate::tested::ports::{container_at, target_of};
+use crate::tested::ports::{container_at, is_named_by, target_of};
 use orrery_api::{Resource, Value};
 use orrery_finding_texts::stress::steps as texts;
 use orrery_load::input::Item;
@@ -31,8 +31,7 @@ impl<'a> Listener<'a> {
         let container =
             container.or((is_alone && declared(workload).next().is_none()).then_some(0))?;
         let ports = workload.containers()[container].at("ports").items();
-        let index =
-            ports.iter().position(|it| [it.at("name"), it.at("containerPort")].contains(&target));
+        let index = ports.iter().position(|it| is_named_by(it, target));
         let port = index.map_or(Value::null(), |it| &ports[it]);
         Some(Self {
             workload,

@@ -77,10 +77,7 @@ type Wanted<'a> = &'a dyn Fn(&str, &Value) -> bool;
 
 /// Returns the Ingresses and the routes that lead to a port, except those that no Gateway serves.
 pub(super) fn routes_to<'a>(input: &'a Input, port: &'a Port) -> impl Iterator<Item = &'a Route> {
-    input.app.routes.iter().filter(|route| {
-        route.backends().any(|(key, number)| *key == port.written && *number == port.number())
-            && input.is_served(route, &port.written)
-    })
+    port.routes(input).filter(|route| input.is_served(route, &port.written))
 }
 
 fn annotations(route: &Route) -> impl Iterator<Item = (&str, &Value)> {
