@@ -199,12 +199,10 @@ impl StressTest {
         let own = &self.tables[0].tested.testbed;
         let testbed = Testbed::new(old, &self.options, &mut Notes::default())?;
         let testbed = if testbed == **own { own.clone() } else { Arc::new(testbed) };
-        let old_of = |table: &RunTable| {
-            pairs.iter().filter(|it| it.new == Some(table.tested.index)).find_map(|it| it.old)
-        };
         let mut all = Vec::new();
         for (at, table) in self.tables.iter().enumerate() {
-            let Some(index) = old_of(table) else { continue };
+            let pair = pairs.iter().find(|it| it.new == Some(table.tested.index));
+            let Some(index) = pair.and_then(|it| it.old) else { continue };
             let tested =
                 TestedWorkload::new(old.clone(), self.options.clone(), testbed.clone(), index);
             if tested.pod_count() > PODS_MAX {

@@ -130,8 +130,7 @@ impl StressTest {
         if tables.len() > WORKLOADS_MAX {
             return Err(Error::new(report::too_many_workloads(tables.len(), WORKLOADS_MAX)));
         }
-        let searches = tables.is_empty().then(Vec::new);
-        Ok(Self { options, names, tables, explored: 0, baseline: None, searches, notes })
+        Ok(Self { options, names, tables, explored: 0, baseline: None, searches: None, notes })
     }
 }
 
@@ -174,7 +173,7 @@ impl Change {
         }
         let versions = Versions { old: old.input.clone(), new: before.clone() };
         let pair = Pair { old: Some(old.index), new: index };
-        revision::align(&mut revisions, versions.unused_objects_of(pair), &old.testbed);
+        revision::align(&mut revisions, versions.unused_objects_of(old.index), &old.testbed);
         Self {
             versions,
             pair,

@@ -11,21 +11,12 @@ pub(crate) struct Pair {
     pub new: Option<usize>,
 }
 
-/// What the first container of a workload runs.
-#[derive(PartialEq)]
-struct Program<'a> {
-    /// The last part of the image's name, without its tag.
-    image: &'a str,
-    command: &'a Value,
-    args: &'a Value,
-}
-
-impl<'a> Program<'a> {
-    fn of(workload: &'a Item) -> Option<Self> {
-        let container = workload.containers().first()?;
-        let (image, _) = Reference::name_and_tag(container.at("image").text());
-        Some(Self { image, command: container.at("command"), args: container.at("args") })
-    }
+/// Returns what the first container of a workload runs: the last part of the image's name without
+/// its tag, the command and the arguments.
+fn program(workload: &Item) -> Option<(&str, &Value, &Value)> {
+    let container = workload.containers().first()?;
+    let (image, _) = Reference::name_and_tag(container.at("image").text());
+    Some((image, container.at("command"), container.at("args")))
 }
 
 /// A test of whether the second workload succeeds the first.
@@ -48,7 +39,7 @@ pub(super) fn of(old: &Input, new: &Input) -> Vec<Pair> {
         &|from, to| services_of(old, from).iter().any(|it| services_of(new, to).contains(it)),
         &|from, to| from.name() == to.name(),
         &|from, to| from.claims().any(|claim| to.claims().any(|it| it == claim)),
-        &|from, to| Program::of(from) == Program::of(to),
+        &|from, to| program(from) == program(to),
     ];
     let mut unpaired: Vec<usize> = workloads(old).collect();
     let mut pairs: Vec<Pair> = workloads(new).map(|at| Pair { old: None, new: Some(at) }).collect();

@@ -78,27 +78,25 @@ impl Change {
         let services = revision::services(&self.revisions);
         let limit = REQUEST_PATHS_MAX.min(self.old.options.seeds as usize);
         let mut request_paths: Vec<RequestPath> = Vec::new();
-        let add =
-            |request_paths: &mut Vec<RequestPath>, request_path: RequestPath, notes: &mut Notes| {
-                let label = request_path.label.clone();
-                match (request_paths.len() < limit)
-                    .then(|| self.try_request_path(idle, assumptions, request_path))
-                {
-                    Some(Ok(request_path)) => request_paths.push(request_path),
-                    Some(Err(reason)) => notes.leave_out(texts::way_fails(name, &label, &reason)),
-                    None => notes.leave_out(texts::way_left_out(name, &label, limit)),
-                }
-            };
         let routes = self.routes(&services, notes);
+        let mut add = |request_paths: &mut Vec<RequestPath>, mut path: RequestPath| {
+            if request_paths.len() >= limit {
+                return notes.leave_out(texts::way_left_out(name, &path.label, limit));
+            }
+            match self.try_request_path(idle, assumptions, &mut path) {
+                Ok(()) => request_paths.push(path),
+                Err(reason) => notes.leave_out(texts::way_fails(name, &path.label, &reason)),
+            }
+        };
         for request_path in routes.into_iter().chain(self.callers(&services)) {
-            add(&mut request_paths, request_path, notes);
+            add(&mut request_paths, request_path);
         }
         let has_caller = request_paths.iter().any(|it| matches!(it.client, Client::Caller(_)));
         for port in ports::of(&self.old.input, self.old.workload()) {
-            if !(has_caller && port.demand == Demand::Called) {
-                self.direct(&port)
-                    .into_iter()
-                    .for_each(|request_path| add(&mut request_paths, request_path, notes));
+            if !(has_caller && port.demand == Demand::Called)
+                && let Some(request_path) = self.direct(&port)
+            {
+                add(&mut request_paths, request_path);
             }
         }
         let labels: Vec<&str> = request_paths.iter().map(|it| it.label.as_str()).collect();
@@ -116,8 +114,9 @@ impl Change {
         self.revisions[1..].iter().filter_map(|it| it.tested.as_ref())
     }
 
-    fn has(&self, resource: Resource) -> bool {
-        self.revisions.iter().flat_map(|it| &it.objects).any(|it| it.resource == resource)
+    fn has_policies(&self) -> bool {
+        let mut objects = self.revisions.iter().flat_map(|it| &it.objects);
+        objects.any(|it| it.resource == Resource::NETWORKPOLICIES)
     }
 
     fn routes(&self, services: &[Key], notes: &mut Notes) -> Vec<RequestPath> {
@@ -138,7 +137,7 @@ impl Change {
                 label: old.label.clone(),
                 client: Client::Route(old.controller, rules.iter().map(objects).collect()),
                 target: word(&old.target) + &namespace_flag(namespace),
-                is_admitted: !is_judged && self.has(Resource::NETWORKPOLICIES),
+                is_admitted: !is_judged && self.has_policies(),
             }
         };
         let usable = rules[0].iter().filter(|it| !it.controller.meets(&self.old));
@@ -200,7 +199,7 @@ impl Change {
             label: format!("Service {}", port.label()),
             client: if is_outside { Client::NodePort } else { Client::Direct },
             target: word(service.name()) + &flags,
-            is_admitted: !is_judged && self.has(Resource::NETWORKPOLICIES),
+            is_admitted: !is_judged && self.has_policies(),
         })
     }
 
@@ -247,17 +246,17 @@ impl Change {
         &self,
         idle: &Driver,
         assumptions: &Assumptions,
-        mut request_path: RequestPath,
-    ) -> Result<RequestPath, String> {
+        request_path: &mut RequestPath,
+    ) -> Result<(), String> {
         let attempt = |request_path: &RequestPath| {
             self.open(&mut idle.clone(), assumptions, request_path).map_err(|it| last_line(&it))
         };
-        let mut failure = attempt(&request_path)?;
+        let mut failure = attempt(request_path)?;
         if let Some(Symptom::Status(status @ 400..500)) = failure.as_ref().map(|it| it.symptom) {
             request_path.target += &format!(" --expect {status}");
-            failure = attempt(&request_path)?;
+            failure = attempt(request_path)?;
         }
-        failure.map_or(Ok(request_path), |it| Err(it.to_string()))
+        failure.map_or(Ok(()), |it| Err(it.to_string()))
     }
 
     /// Returns the objects that the test makes for a client in a revision.

@@ -126,19 +126,11 @@ fn may_be_meant_for(object: &Id<'_>, workload: &Item) -> bool {
     POINTERS.contains(&kind) && (namespace == workload.namespace() || kind == "Gateway")
 }
 
-/// An object that no workload uses, and whose change can be refused or lose data.
-struct UnusedObject {
-    object: ObjectRef,
-    /// The index of the nearest old workload, in whose runs it changes.
-    workload: usize,
-}
-
 impl Versions {
     /// Returns the workloads that the change can affect.
     pub(crate) fn touched(&self) -> Vec<Pair> {
-        let all = || pairs::of(&self.old, &self.new);
         if !self.old.profiles.files().eq(self.new.profiles.files()) {
-            return all();
+            return pairs::of(&self.old, &self.new);
         }
         let diff = diff::of(&self.old, &self.new);
         let changed = diff.iter().map(|it| it.value()).chain(self.changed_storage());
@@ -146,11 +138,12 @@ impl Versions {
         if changed.is_empty() {
             return Vec::new();
         }
-        let pairs = all();
+        let pairs = pairs::of(&self.old, &self.new);
         let around: Vec<_> = pairs.iter().map(|pair| self.surroundings(*pair)).collect();
         let mut ownerless = changed.clone();
         ownerless.retain(|id| around.iter().all(|it| !it.contains(id)));
-        let unused = self.unused_objects();
+        let near_unused = self.unused_objects().filter_map(|it| nearest_workload(&self.old, it));
+        let near_unused: Vec<usize> = near_unused.collect();
         let mut touched = Vec::new();
         for (pair, around) in pairs.into_iter().zip(around) {
             let may_be_meant =
@@ -159,7 +152,7 @@ impl Versions {
                 || self.gets_other_calls(pair)
                 || self.has_other_findings(pair)
                 || ownerless.iter().any(may_be_meant)
-                || unused.iter().any(|it| pair.old == Some(it.workload))
+                || pair.old.is_some_and(|it| near_unused.contains(&it))
             {
                 touched.push(pair);
             }
@@ -224,26 +217,19 @@ impl Versions {
         fields.iter().any(|it| old.value.at(it) != new.value.at(it))
     }
 
-    fn unused_objects(&self) -> Vec<UnusedObject> {
-        let old = &self.old;
-        let mut all = Vec::new();
-        for item in &old.items {
+    /// Returns the old objects that no workload uses, and whose change can be refused or lose data.
+    fn unused_objects(&self) -> impl Iterator<Item = &Item> {
+        self.old.items.iter().filter(|item| {
             let is_plain = item.place.is_some() && !item.is_workload() && item.hook().is_none();
-            let is_used = || workloads(old).any(|it| is_used_by(item, it, it.spec()));
-            if is_plain && self.is_at_risk(item) && !is_used() {
-                let nearest = nearest_workload(old, item);
-                all.extend(
-                    nearest.map(|workload| UnusedObject { object: item.reference(), workload }),
-                );
-            }
-        }
-        all
+            let is_used = || workloads(&self.old).any(|it| is_used_by(item, it, it.spec()));
+            is_plain && self.is_at_risk(item) && !is_used()
+        })
     }
 
-    /// Returns the objects that change with a workload although it does not use them.
-    pub(super) fn unused_objects_of(&self, pair: Pair) -> Vec<ObjectRef> {
-        let own = self.unused_objects().into_iter().filter(|it| pair.old == Some(it.workload));
-        own.map(|it| it.object).collect()
+    /// Returns the unused objects that change in the runs of an old workload, as it is the nearest.
+    pub(super) fn unused_objects_of(&self, index: usize) -> Vec<ObjectRef> {
+        let own = self.unused_objects().filter(|it| nearest_workload(&self.old, it) == Some(index));
+        own.map(Item::reference).collect()
     }
 }
 

@@ -62,19 +62,15 @@ fn of_variables(object: &Value, input: &Input) -> Option<Message> {
 
 /// Returns a sentence for each one that refers to a Service or a workload of the new version.
 pub(crate) fn custom_resources(old: &Input, new: &Input) -> Vec<Message> {
-    let mut sentences = Vec::new();
     let diff = diff::of(old, new);
     let edited = diff.iter().filter(|it| it.old.is_some());
-    sentences.extend(edited.filter_map(|it| of_variables(it.value(), new)));
+    let mut sentences: Vec<_> = edited.filter_map(|it| of_variables(it.value(), new)).collect();
     for changed in diff.iter().filter(|it| is_unknown(it.value())) {
         let [_, kind, namespace, name] = diff::id(changed.value());
         let specs = [changed.old, changed.new].map(|it| Some(it?.value.at("spec")));
         let is_target = |item: &&Item| {
-            item.namespace() == namespace
-                && specs
-                    .iter()
-                    .flatten()
-                    .any(|spec| has_field(spec, &|key, it| points_to(item, key, it)))
+            let names_it = |spec: &Value| has_field(spec, &|key, it| points_to(item, key, it));
+            item.namespace() == namespace && specs.into_iter().flatten().any(names_it)
         };
         if let Some(target) = new.items.iter().find(is_target).filter(|_| specs[0] != specs[1]) {
             sentences.push(texts::unjudged_custom(&format!("{kind} {name}"), &target.label()));

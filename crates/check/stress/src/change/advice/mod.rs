@@ -42,7 +42,7 @@ impl Change {
         let from = &old.items[self.pair.old?];
         let to = &new.items[self.pair.new?];
         let situation = Situation { old, new, from, to, members: &self.revisions[0].objects };
-        let mut plans = plan::all(situation, [old, new]).unwrap_or_default();
+        let mut plans = plan::all(situation).unwrap_or_default();
         plans.extend(plan::corrected(new, self.last().tested.as_ref()?.faults_at_rest()));
         Some(plans)
     }

@@ -13,8 +13,8 @@ use orrery_load::input::{Input, Item};
 /// One workload in both versions.
 #[derive(Clone, Copy)]
 pub(super) struct Situation<'a> {
-    pub old: &'a Input,
-    pub new: &'a Input,
+    pub old: &'a Arc<Input>,
+    pub new: &'a Arc<Input>,
     pub from: &'a Item,
     pub to: &'a Item,
     /// The objects that run with the old workload.
@@ -90,7 +90,8 @@ pub(super) fn written<'a>(version: &'a Input, item: &Item) -> Option<&'a Item> {
 }
 
 /// Returns the plans that may make a change safe, the shortest first.
-pub(super) fn all(given: Situation<'_>, [old, new]: [&Arc<Input>; 2]) -> Option<Vec<Plan>> {
+pub(super) fn all(given: Situation<'_>) -> Option<Vec<Plan>> {
+    let Situation { old, new, .. } = given;
     let ports = given.named_ports();
     let mut lasting = ports.in_new;
     lasting.extend(given.kept_selector());

@@ -7,7 +7,7 @@ mod rank;
 mod rendered;
 
 use super::diff::{self, FieldDiff, Object, ObjectDiff, id};
-use super::{Change, references};
+use super::{Change, Versions, references};
 use crate::cause::Cause;
 use orrery_api::{Path, Value};
 use orrery_edit::value_at;
@@ -37,23 +37,20 @@ impl Change {
             members: self.revisions.iter().flat_map(|it| &it.objects).collect(),
             about,
         };
-        find(&self.versions.old, &self.versions.new, &clues)
-    }
-}
-
-fn find(old: &Input, new: &Input, clues: &Clues<'_>) -> Option<Blame> {
-    let diff = diff::of(old, new);
-    let (object, field) = clues.best(&diff, [old, new])?;
-    match (object, field) {
-        (ObjectDiff { old: Some(from), new: Some(to), .. }, Some(field)) => {
-            Some(of_field([old, new], [*from, *to], field))
+        let Versions { old, new } = &self.versions;
+        let diff = diff::of(old, new);
+        let (object, field) = clues.best(&diff, [old, new])?;
+        match (object, field) {
+            (ObjectDiff { old: Some(from), new: Some(to), .. }, Some(field)) => {
+                Some(of_field([old, new], [*from, *to], field))
+            }
+            (ObjectDiff { new: Some(added), .. }, _) => Some(Blame {
+                line: new.written_at(added.place, "metadata.name"),
+                sentence: texts::object_added(&label(new.written(added.place))),
+                is_private: false,
+            }),
+            _ => Some(of_removal([old, new], &diff, object.old?, &clues)),
         }
-        (ObjectDiff { new: Some(added), .. }, _) => Some(Blame {
-            line: new.written_at(added.place, "metadata.name"),
-            sentence: texts::object_added(&label(new.written(added.place))),
-            is_private: false,
-        }),
-        _ => Some(of_removal([old, new], &diff, object.old?, clues)),
     }
 }
 

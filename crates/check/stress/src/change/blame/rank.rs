@@ -7,7 +7,7 @@ use crate::change::live_fields::last_applied;
 use crate::change::references;
 use crate::observer::About;
 use crate::tested::TestedWorkload;
-use orrery_api::{Path, Value};
+use orrery_api::Path;
 use orrery_diagnosis::Topic;
 use orrery_edit::value_at;
 use orrery_load::input::{Input, Item};
@@ -68,16 +68,13 @@ impl Clues<'_> {
         ranked.max_by(|a, b| a.0.cmp(&b.0)).map(|it| it.1)
     }
 
-    fn names(&self, object: &Value) -> bool {
-        self.mentions(id(object)[3])
-    }
-
     fn concerns(&self, object: &ObjectDiff<'_>) -> bool {
         let own = id(object.value());
-        let is_for_namespace = matches!(own[1], "NetworkPolicy" | "ResourceQuota" | "LimitRange");
+        let [_, kind, namespace, name] = own;
+        let is_for_namespace = matches!(kind, "NetworkPolicy" | "ResourceQuota" | "LimitRange");
         self.members.iter().any(|it| id(&it.value) == own)
-            || own[2] == self.tested.workload().namespace()
-                && (is_for_namespace || self.names(object.value()) || self.is_own_route(own))
+            || namespace == self.tested.workload().namespace()
+                && (is_for_namespace || self.mentions(name) || self.is_own_route(own))
     }
 
     fn is_own_route(&self, object: [&str; 4]) -> bool {
@@ -95,14 +92,14 @@ impl Clues<'_> {
 
     fn fit(&self, (object, field): Difference<'_, '_>, new: &Input) -> Option<Fit> {
         let value = object.value();
-        let kind = id(value)[1];
+        let [_, kind, _, name] = id(value);
         let changed = match field {
             Some(field) => ChangedField::at(kind, &field.new_path),
             None if object.old.is_none() => ChangedField::added(kind),
             None => ChangedField::removed(kind, !references::to(new, value).is_empty()),
         };
-        let is_named = self.names(value);
-        let refusal = self.about.refused.iter().find(|it| it[0] == kind && it[1] == id(value)[3]);
+        let is_named = self.mentions(name);
+        let refusal = self.about.refused.iter().find(|it| it[0] == kind && it[1] == name);
         let is_refused_object = refusal.is_some();
         let refused = refusal.map(|it| Path::parse(&it[2]).0).unwrap_or_default();
         let overlaps = |it: &FieldDiff<'_>| it.new_path.0.iter().zip(&refused).all(|(a, b)| a == b);
