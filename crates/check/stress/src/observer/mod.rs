@@ -52,7 +52,7 @@ pub(crate) struct Observer<'a> {
     /// The pods that the disruption takes down.
     victims: Vec<Object>,
     /// The time by which the API showed that all of them were down.
-    noticed: Option<Time>,
+    pub noticed: Option<Time>,
     /// The fewest pods that have worked, and the first moment with so few.
     fewest: (usize, Moment),
     /// For each address that a pod behind the Service has had, whose pod had it last.
@@ -65,8 +65,8 @@ pub(crate) struct Observer<'a> {
     /// The time at which each failed request was sent, and the interval of its stream.
     failed: Vec<(Time, Duration)>,
     pub last_failure: Time,
-    unavoidable: Option<(Time, Time)>,
-    unavoidable_count: u64,
+    /// The time at which each unavoidable failure was sent.
+    unavoidable: Vec<Time>,
     incidents: Vec<Incident>,
     first_failure: Option<(Moment, Option<u64>)>,
     first_incident: Option<(Moment, Option<u64>)>,
@@ -99,8 +99,7 @@ impl<'a> Observer<'a> {
             outages: Vec::new(),
             failed: Vec::new(),
             last_failure: driver.cluster.now(),
-            unavoidable: None,
-            unavoidable_count: 0,
+            unavoidable: Vec::new(),
             incidents: Vec::new(),
             first_failure: None,
             first_incident: None,
@@ -110,10 +109,6 @@ impl<'a> Observer<'a> {
     pub(crate) fn set_victims(&mut self, driver: &Driver, victims: Vec<Object>) {
         self.victims = victims;
         self.take_census(driver);
-    }
-
-    pub(crate) fn has_noticed(&self) -> bool {
-        self.noticed.is_some()
     }
 
     /// Advances time. Returns whether a pod of the workload was created or went away.
@@ -274,11 +269,7 @@ impl<'a> Observer<'a> {
         self.first_failure.get_or_insert(opening);
         match self.facts.cause_of_request(self.request(driver, failure)) {
             Some(cause) => self.add_incident(cause, Some(failure), opening),
-            None => {
-                self.unavoidable_count += 1;
-                let (first, last) = self.unavoidable.unwrap_or((failure.sent, failure.sent));
-                self.unavoidable = Some((first.min(failure.sent), last.max(failure.sent)));
-            }
+            None => self.unavoidable.push(failure.sent),
         }
     }
 
@@ -343,6 +334,7 @@ impl<'a> Observer<'a> {
         }
         self.incidents.extend(stuck.map(|(cause, evidence)| Incident::new(cause, evidence)));
         let opening = self.first_incident.or(self.first_failure).unwrap_or((self.began, None));
+        let unavoidable = self.unavoidable.iter().min().zip(self.unavoidable.iter().max());
         let mut outcome = Outcome {
             run: Run::new(mark, self.failed.len() as u64, ending.longest_outage),
             incidents: std::mem::take(&mut self.incidents),
@@ -351,10 +343,10 @@ impl<'a> Observer<'a> {
             stuck_job: None,
             remark: Words::default(),
             stays_down: self.is_down(),
-            unavoidable: self.unavoidable.map_or(Duration::ZERO, |(first, last)| last.since(first)),
+            unavoidable: unavoidable.map_or(Duration::ZERO, |(first, last)| last.since(*first)),
             opening: if mark == Mark::Stuck { (driver.cluster.moment(), None) } else { opening },
         };
-        outcome.run.unavoidable = self.unavoidable_count;
+        outcome.run.unavoidable = self.unavoidable.len() as u64;
         self.trace_to_faults(&mut outcome, driver);
         outcome
     }

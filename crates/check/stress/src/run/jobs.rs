@@ -85,13 +85,10 @@ impl<'a> Jobs<'a> {
         Self { left, ..Self::default() }
     }
 
-    /// Returns whether a Job is left that must end before the workload is applied.
+    /// Returns whether a Job runs, or one is left that must end before the workload is applied.
     pub(super) fn holds_release(&self) -> bool {
-        self.left.front().is_some_and(|it| !release::runs_afterwards(it.written))
-    }
-
-    pub(super) fn is_running(&self) -> bool {
         self.since.is_some()
+            || self.left.front().is_some_and(|it| !release::runs_afterwards(it.written))
     }
 
     pub(crate) fn is_done(&self) -> bool {

@@ -64,10 +64,7 @@ pub(crate) fn simulate(
     };
     let observer = Observer::new(tested, &driver, disruption, start.times);
     let now = driver.cluster.now();
-    let release_patience =
-        start.times.startup + tested.probe_time() + tested.min_ready() + STALLED_RELEASE_MARGIN;
     let mut run = Run {
-        release_patience,
         drains_overlap: is_harsh && !observer.facts.has_budget,
         tested,
         start,
@@ -117,8 +114,6 @@ struct Run<'a> {
     progressed: Time,
     /// Whether a drain has ended with an error.
     is_refused: bool,
-    /// The time after which a new pod that works would be available.
-    release_patience: Duration,
 }
 
 impl Run<'_> {
@@ -208,7 +203,6 @@ impl Run<'_> {
     /// Takes a release's next step: the Jobs before it, the update, and the hooks after it.
     fn release(&mut self) -> bool {
         let is_job_due = self.jobs.holds_release()
-            || self.jobs.is_running()
             || self.is_released && !self.jobs.is_done() && self.is_recovered();
         if self.driver.cluster.terminal().busy() {
             return false;
@@ -278,10 +272,10 @@ impl Run<'_> {
             Disruption::NodeLoss | Disruption::ZoneLoss
                 if workload.resource == Resource::DAEMONSETS =>
             {
-                self.observer.has_noticed() && census.working > 0
+                self.observer.noticed.is_some() && census.working > 0
             }
             Disruption::NodeLoss | Disruption::ZoneLoss | Disruption::Crash => {
-                self.observer.has_noticed() && census.is_complete()
+                self.observer.noticed.is_some() && census.is_complete()
             }
             _ => census.is_complete(),
         }
@@ -293,16 +287,18 @@ impl Run<'_> {
         let census = self.census();
         let now = self.driver.cluster.now();
         let mut new = census.pods.iter().filter(|it| census::is_broken(it)).peekable();
-        let has_run_for = |pod: &Object, length: Duration| {
+        let start = self.start.times.startup + self.tested.probe_time() + self.tested.min_ready();
+        let patience = start + STALLED_RELEASE_MARGIN;
+        let has_had_time = |pod: &Object| {
             let initialized = pod.get::<Pod>().filter(|it| it.status.phase == "Running");
             let since =
                 initialized.and_then(|it| it.condition("Initialized")?.last_transition_time);
-            since.is_some_and(|since| Timestamp::at(now).0 - since.0 >= length.as_secs() as i64)
+            since.is_some_and(|since| Timestamp::at(now).0 - since.0 >= patience.as_secs() as i64)
         };
-        now >= self.progressed + self.release_patience
+        now >= self.progressed + patience
             && census.terminating == 0
             && new.peek().is_some()
-            && new.all(|it| has_run_for(it, self.release_patience))
+            && new.all(has_had_time)
     }
 
     /// Returns why an update or a drain that has not ended never will; `None` if it is only slow.
