@@ -45,29 +45,24 @@ impl TestedWorkload {
         Some(ports.iter().find(|it| it.0 == target).or(ports.first())?.1)
     }
 
-    /// Returns the protocol that an annotation or a profile gives to the target of a port.
-    fn stated_protocol(&self, port: &Value) -> Option<Protocol> {
-        self.behavior()?.stated("ports")?;
-        self.listed_protocol(port).filter(|it| *it != Protocol::Any)
-    }
-
     /// Returns the protocol of the port that gets the requests; `Any` if nothing tells.
     pub(crate) fn protocol(&self) -> Protocol {
         let Some(port) = self.service_port() else {
             return Protocol::Any;
         };
-        if let Some(stated) = self.stated_protocol(port) {
-            return stated;
-        }
+        let listed = self.listed_protocol(port).unwrap_or(Protocol::Any);
+        // An annotation or a profile has the first word.
+        let is_stated = self.behavior().is_some_and(|it| it.stated("ports").is_some());
         let server = self.server().1;
         let has_grpc_probe = ["livenessProbe", "startupProbe", "readinessProbe"]
             .iter()
             .any(|it| !server.at(it).at("grpc").is_null());
         match of_ports(port, self.container_port()) {
+            _ if is_stated && listed != Protocol::Any => listed,
             _ if self.http_probe().is_some() => Protocol::Http,
             _ if has_grpc_probe => Protocol::Grpc,
             Some(protocol) => protocol,
-            None if self.is_well_known() => self.listed_protocol(port).unwrap_or(Protocol::Any),
+            None if self.is_well_known() => listed,
             None => Protocol::Any,
         }
     }

@@ -33,11 +33,13 @@ pub(super) fn is_need_guessed(call: &Call) -> bool {
     call.is_required && call.is_assumed() && !call.is_made_by_program
 }
 
+fn policies_of<'a>(input: &'a Input, refusal: &'a Refusal) -> impl Iterator<Item = &'a Item> {
+    refusal.policies.iter().filter_map(|it| input.item(Resource::NETWORKPOLICIES, it))
+}
+
 /// Returns the rules of the policies that have refused a connection.
 fn rules_of<'a>(input: &'a Input, refusal: &'a Refusal) -> impl Iterator<Item = &'a Value> {
-    let policies =
-        refusal.policies.iter().filter_map(|it| input.item(Resource::NETWORKPOLICIES, it));
-    policies.flat_map(|it| it.spec().at(direction(refusal)).items())
+    policies_of(input, refusal).flat_map(|it| it.spec().at(direction(refusal)).items())
 }
 
 fn direction(refusal: &Refusal) -> &'static str {
@@ -229,10 +231,7 @@ impl TestedWorkload {
                 if !is_shared(input, call) && !may_be_allowed(input, error, own, callee) =>
             {
                 let field = direction(refusal);
-                let policies = refusal
-                    .policies
-                    .iter()
-                    .filter_map(|it| input.item(Resource::NETWORKPOLICIES, it));
+                let policies = policies_of(input, refusal);
                 let blamed = policies.max_by_key(|it| it.spec().at(field).items().len());
                 let place = &blamed.unwrap_or(self.workload()).place;
                 Fault::new(Cause::PolicyBlocks, place, &format!("spec.{field}"), evidence)

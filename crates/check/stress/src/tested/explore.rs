@@ -149,8 +149,8 @@ impl TestedWorkload {
         if calls.iter().any(|it| it.service().is_some() && !it.is_required) {
             notes.leave_out(report::entry::OPTIONAL_CALLS);
         }
-        for warning in self.warnings(&start.driver) {
-            notes.leave_out(report::reported(name, &warning));
+        for warning in self.events(&start.driver).filter(|it| it.reason == "NotSimulated") {
+            notes.leave_out(report::reported(name, &warning.message));
         }
         assumptions::note_exceptions(self, name, notes);
         crate::release::write_notes(self, name, notes);

@@ -30,16 +30,16 @@ fn mark(value: &mut Value) {
 }
 
 /// Returns the ConfigMaps of a workload.
-fn config_maps<'a>(input: &'a Input, workload: &Item) -> Vec<&'a Item> {
+fn config_maps<'a>(input: &'a Input, workload: &Item) -> impl Iterator<Item = &'a Item> {
     let known = input.app.graph.workload(&workload.reference());
     let attached = known.into_iter().flat_map(|it| &it.attachments);
     let maps = attached.filter(|it| it.id.resource == Resource::CONFIGMAPS);
-    maps.filter_map(|it| input.item(it.id.resource, &it.id.key)).collect()
+    maps.filter_map(|it| input.item(it.id.resource, &it.id.key))
 }
 
 fn loopback_calls(input: &Input, workload: &Item) -> Vec<Call> {
     let mut objects = Manifests::default();
-    for item in config_maps(input, workload).into_iter().chain([workload]) {
+    for item in config_maps(input, workload).chain([workload]) {
         let mut value = item.value.clone();
         mark(&mut value);
         objects.insert(Object::load(item.resource, &value));
@@ -74,7 +74,7 @@ fn meant_service<'a>(input: &'a Input, workload: &Item, call: &Call) -> Option<&
     named.retain(|it| !(own.contains(it) || is_own_port && API_NAMES.contains(it)));
     // In a ConfigMap that the server reads too, the address can be its own.
     let shares_source = |server: &Item| {
-        config_maps(input, server).iter().any(|it| it.reference() == call.source.location.object)
+        config_maps(input, server).any(|it| it.reference() == call.source.location.object)
     };
     let known = input.app.graph.workload(&workload.reference())?;
     input.all_of(Resource::SERVICES).find(|service| {

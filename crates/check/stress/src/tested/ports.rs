@@ -347,15 +347,6 @@ impl TestedWorkload {
         }
     }
 
-    /// Notes each port that gets no request because of its name, although it may lead nowhere.
-    pub(super) fn note_untested_ports(&self, notes: &mut Notes) {
-        for port in self.ports.iter().filter(|it| it.is_scraped()) {
-            if !has_port(self.workload(), target_of(&port.value)) {
-                notes.guess(texts::port_only_scraped(&port.label()));
-            }
-        }
-    }
-
     /// Returns whether the real app may fail `GET /`, as an API, a proxy or a store often does.
     pub(crate) fn may_lack_root_page(&self) -> bool {
         let (program, _) = Reference::name_and_tag(self.server().1.at("image").text());

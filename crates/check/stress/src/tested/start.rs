@@ -224,18 +224,10 @@ impl TestedWorkload {
     }
 
     /// Returns the Events of the workload and its pods.
-    fn events<'a>(&'a self, driver: &'a Driver) -> impl Iterator<Item = &'a EventBody> {
+    pub(super) fn events<'a>(&'a self, driver: &'a Driver) -> impl Iterator<Item = &'a EventBody> {
         let events = driver.list(Resource::EVENTS, self.workload().namespace());
         let events = events.filter_map(|it| Some(&*it.get::<Event>()?.body));
         events.filter(|it| it.involved_object.name.starts_with(self.workload().name()))
-    }
-
-    /// Returns what the kubelets have reported as not simulated.
-    pub(crate) fn warnings(&self, driver: &Driver) -> Vec<String> {
-        self.events(driver)
-            .filter(|it| it.reason == "NotSimulated")
-            .map(|it| it.message.to_string())
-            .collect()
     }
 }
 

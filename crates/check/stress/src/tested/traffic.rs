@@ -143,7 +143,6 @@ impl TestedWorkload {
         }
         let mut chosen = None;
         let mut servers = Vec::new();
-        self.other_servers.clear();
         for port in ports.iter().take(PORTS_MAX) {
             let mut target = Target::new(port);
             let (answer, mut start) = self.try_port(&mut idle, &mut target, chosen.is_none());
@@ -324,7 +323,12 @@ impl TestedWorkload {
                 Some(_) => notes.leave_out(texts::no_requests(name)),
             };
         };
-        self.note_untested_ports(notes);
+        // These get no request because of their names, although they may lead nowhere.
+        for port in self.ports.iter().filter(|it| it.is_scraped()) {
+            if !ports::has_port(self.workload(), ports::target_of(&port.value)) {
+                notes.guess(texts::port_only_scraped(&port.label()));
+            }
+        }
         if target.needs_policy {
             notes.add(report::open_policy(name));
         }

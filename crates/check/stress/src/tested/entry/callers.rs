@@ -85,9 +85,9 @@ fn stand_in(input: &Input, workload: &Item, port: &Port, called: &Port) -> Item 
     let meta = pod.entry("metadata");
     *meta.entry_path(&["annotations", "orrery.sim/calls"]) = address.into();
     *meta.entry("labels") = workload.template().at("metadata").at("labels").clone();
-    let mut declared = ports::declaration(workload, ports::target_of(&port.value))
-        .cloned()
-        .unwrap_or_else(|| Value::map([("containerPort", ports::target_of(&port.value).clone())]));
+    let target = ports::target_of(&port.value);
+    let plain = Value::map([("containerPort", target.clone())]);
+    let mut declared = ports::declaration(workload, target).cloned().unwrap_or(plain);
     declared.make_map().retain(|key, _| !key.starts_with("host"));
     *pod.entry_path(&["spec", "containers"]).make_list()[0].entry("ports") = vec![declared].into();
     let key = Key::new(workload.namespace(), &format!("{}-stand-in", workload.name()));
