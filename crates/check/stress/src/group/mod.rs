@@ -4,7 +4,7 @@
 //! the other. Of the others, only the `room` that they take matters. Leaving them out makes the
 //! cost of a test linear in the number of workloads.
 
-mod room;
+pub(crate) mod room;
 
 use orrery_api::labels::Selector;
 use orrery_api::types::LabelSelector;

@@ -47,11 +47,16 @@ fn entries(map: &Value) -> impl Iterator<Item = (&str, &Value)> {
     map.as_map().into_iter().flat_map(|it| it.iter()).map(|(key, value)| (key.as_str(), value))
 }
 
-fn with_defaults(input: &Input, workload: &Item) -> PodSpec {
+/// Returns the defaults for containers that a workload's namespace has; null if it has none.
+fn limit_range<'a>(input: &'a Input, workload: &Item) -> &'a Value {
     let ranges =
         input.all_of(Resource::LIMITRANGES).filter(|it| it.namespace() == workload.namespace());
     let mut limits = ranges.flat_map(|it| it.spec().at("limits").items());
-    let range = limits.find(|it| it.at("type").text() == "Container").unwrap_or(Value::null());
+    limits.find(|it| it.at("type").text() == "Container").unwrap_or(Value::null())
+}
+
+/// Returns a workload's pod. A limit is the default of its request, before those of the `range`.
+pub(crate) fn with_defaults(workload: &Item, range: &Value) -> PodSpec {
     let mut pod = workload.pod_spec().clone();
     for container in pod.entry("containers").make_list() {
         let own = container.at("resources").at("limits").clone();
@@ -110,7 +115,8 @@ impl<'a> Room<'a> {
             let autoscalers = input.targeting(Resource::HORIZONTALPODAUTOSCALERS, item);
             let most = autoscalers.filter_map(|it| it.spec().at("maxReplicas").as_int()).max();
             let peak = if is_member { bounded(most.unwrap_or(0)).max(2 * count) } else { count };
-            Load { index, item, is_member, pod: with_defaults(input, item), count, peak }
+            let pod = with_defaults(item, limit_range(input, item));
+            Load { index, item, is_member, pod, count, peak }
         };
         let loads =
             input.items.iter().enumerate().filter(|it| is_lasting(it.1)).map(load).collect();

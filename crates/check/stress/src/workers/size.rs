@@ -1,8 +1,9 @@
 //! The number and the size of the workers, unless the user sets them: enough for the pods.
 
+use crate::group::room::with_defaults;
 use crate::limits::WORKERS_MAX;
 use orrery_api::labels::Selector;
-use orrery_api::types::{LabelSelector, PodSpec};
+use orrery_api::types::LabelSelector;
 use orrery_api::{Codec, Quantity, Resource, Value, resources};
 use orrery_finding_texts::stress::supply as texts;
 use orrery_load::input::{Input, Item, Notes};
@@ -58,15 +59,8 @@ pub(super) fn count(input: &Input, pools: usize, options: &Options, notes: &mut 
 
 /// Returns what a pod requests of a resource, in thousandths.
 fn request(item: &Item, name: &str) -> i128 {
-    let mut pod = item.pod_spec().clone();
-    // A limit is the default of its request.
-    for container in pod.entry("containers").make_list() {
-        let limit = container.at_path(&["resources", "limits", name]).clone();
-        if container.at_path(&["resources", "requests", name]).is_null() && !limit.is_null() {
-            *container.entry_path(&["resources", "requests", name]) = limit;
-        }
-    }
-    resources::pod_requests(&PodSpec::load(&pod)).get(name).map_or(0, Quantity::milli_value).into()
+    let pod = with_defaults(item, Value::null());
+    resources::pod_requests(&pod).get(name).map_or(0, Quantity::milli_value).into()
 }
 
 /// Returns the CPUs and the memory of a worker.
