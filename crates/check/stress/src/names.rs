@@ -1,7 +1,5 @@
 //! The names of workloads, as a report shows them and as the options choose them.
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use super::accept;
 use super::change::{Pair, Versions};
 use orrery_api::{Resource, Value};
@@ -148,23 +146,16 @@ impl Name {
     }
 }
 
-fn units_by(names: &[Name], key: fn(&Name) -> &String) -> BTreeMap<String, BTreeSet<String>> {
-    let mut units: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
-    for name in names {
-        units.entry(key(name).clone()).or_default().insert(name.unit.clone());
-    }
-    units
-}
-
 /// Adds its unit to each name that several units have, or may have if some were not read.
 pub(crate) fn qualify(names: &mut [Name], is_partial: bool) {
-    let units = units_by(names, |it| &it.bare);
-    for name in names.iter_mut().filter(|it| is_partial || units[&it.bare].len() > 1) {
-        name.shown = format!("{}@{}", name.shown, name.unit);
-    }
-    let units = units_by(names, |it| &it.stable);
-    for name in names.iter_mut().filter(|it| is_partial || units[&it.stable].len() > 1) {
-        name.stable = format!("{}@{}", name.stable, name.unit);
+    let all = names.to_vec();
+    for name in names {
+        if is_partial || all.iter().any(|it| it.bare == name.bare && it.unit != name.unit) {
+            name.shown = format!("{}@{}", name.shown, name.unit);
+        }
+        if is_partial || all.iter().any(|it| it.stable == name.stable && it.unit != name.unit) {
+            name.stable = format!("{}@{}", name.stable, name.unit);
+        }
     }
 }
 
@@ -176,11 +167,9 @@ pub(crate) fn exempted(options: &Options) -> impl Iterator<Item = &str> {
 
 /// Fails unless `wanted` means one of the workloads.
 pub(crate) fn check(names: &[Name], wanted: &str) -> Result<(), Error> {
-    match names.iter().any(|it| it.is_called(wanted)) {
-        true => Ok(()),
-        false => {
-            let shown: Vec<&str> = names.iter().map(|it| it.shown.as_str()).collect();
-            Err(Error::new(texts::unknown_workload(wanted, &texts::some_of(&shown, OFFERED_MAX))))
-        }
+    if names.iter().any(|it| it.is_called(wanted)) {
+        return Ok(());
     }
+    let shown: Vec<&str> = names.iter().map(|it| it.shown.as_str()).collect();
+    Err(Error::new(texts::unknown_workload(wanted, &texts::some_of(&shown, OFFERED_MAX))))
 }

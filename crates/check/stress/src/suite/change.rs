@@ -4,12 +4,12 @@
 
 use std::path::Path;
 
-use super::{Repository, Suite, Unit, pairs};
+use super::{Repository, Suite, Unit, lacks_workloads, pairs};
 use crate::StressTest;
 use crate::change::{Versions, is_chart};
 use crate::names::Name;
 use crate::report::Tally;
-use orrery_finding_texts::stress::{self, since as texts};
+use orrery_finding_texts::stress::since as texts;
 use orrery_load::input::Input;
 use orrery_load::words::{Error, Words, both, in_each, push_new, say};
 use orrery_load::{Duplicate, Gap, GapKind};
@@ -178,11 +178,9 @@ impl Suite {
                 && touched.iter().all(|it| it.new != Some(at))
         };
         for name in Name::of_versions(&versions, &unit.name) {
-            let input =
-                if name.find(&versions.new).is_some() { &versions.new } else { &versions.old };
-            if super::is_companion(unit, &name, input)
-                || name.find(&versions.new).is_some_and(is_bystander)
-            {
+            let index = name.find(&versions.new);
+            let input = if index.is_some() { &versions.new } else { &versions.old };
+            if super::is_companion(unit, &name, input) || index.is_some_and(is_bystander) {
                 continue;
             }
             match super::refused::obstacle(input, &name, &unit.refused) {
@@ -206,18 +204,13 @@ impl Suite {
 
     fn load_versions(&mut self, unit: &mut Changed) -> Option<Versions> {
         loop {
-            let error = match Versions::load(
-                unit.old.clone(),
-                unit.new.sources.clone(),
-                &self.options_of(unit),
-            ) {
+            let options = self.options_of(unit);
+            let error = match Versions::load(unit.old.clone(), unit.new.sources.clone(), &options) {
                 Ok(versions) => return Some(versions),
                 Err(error) => error,
             };
             let error_of = |sources: &[Source]| {
-                let error = Input::load(sources.to_vec(), &self.options_of(unit)).err();
-                error
-                    .filter(|it| ![stress::EMPTY, stress::NO_WORKLOAD].map(Error::new).contains(it))
+                Input::load(sources.to_vec(), &options).err().filter(|it| !lacks_workloads(it))
             };
             let error = match (error_of(&unit.new.sources), error_of(&unit.old)) {
                 (None, Some(error)) => {

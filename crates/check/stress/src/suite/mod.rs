@@ -7,7 +7,7 @@ mod objects;
 mod pairs;
 mod refused;
 
-use super::accept::Usage;
+use super::accept::{self, Usage};
 use super::names::{self, Name};
 use super::report::{Joined, Tally};
 use super::{StressTest, baseline, checked};
@@ -88,12 +88,9 @@ impl Suite {
         let refused =
             refused.filter(|it| it.is_broken).map(|it| format!("{}: {}", it.file, it.evidence));
         let mut all = Vec::new();
-        suite
-            .not_tested
-            .iter()
-            .map(|it| it[lang].clone())
-            .chain(refused)
-            .for_each(|it| push_new(&mut all, it));
+        for line in suite.not_tested.iter().map(|it| it[lang].clone()).chain(refused) {
+            push_new(&mut all, line);
+        }
         all
     }
 
@@ -170,11 +167,7 @@ impl Suite {
             }
         }
         for object in &self.objects {
-            self.usage.used.extend(super::accept::matching(
-                &self.options,
-                &object.name,
-                object.cause,
-            ));
+            self.usage.used.extend(accept::matching(&self.options, &object.name, object.cause));
             joined.add_object(object.name.clone(), object.worded(&self.options, lang));
         }
         if joined.is_empty() && self.tally.is_none() {
@@ -234,7 +227,7 @@ impl Suite {
                 Ok(loaded) => return Some(loaded),
                 Err(error) => error,
             };
-            if [texts::EMPTY, texts::NO_WORKLOAD].map(Error::new).contains(&error) {
+            if lacks_workloads(&error) {
                 self.skipped
                     .extend(is_whole.then(|| both(texts::without_workload(&unit.name, ""))));
                 return None;
@@ -270,6 +263,10 @@ impl Suite {
             Ok(())
         }
     }
+}
+
+fn lacks_workloads(error: &Error) -> bool {
+    [texts::EMPTY, texts::NO_WORKLOAD].map(Error::new).contains(error)
 }
 
 /// Returns whether an error is in a plain file that its unit can do without.
