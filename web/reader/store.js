@@ -4,10 +4,15 @@ import { fetchText } from "../embed/files.js";
 
 const CACHE = "orrery-tutorials";
 const TEXTS_MAX = 1000;
+/** GitHub allows each address 60 listings an hour, which a whole class may share. */
+export const LISTING_AGE = 3_600_000;
 const EDITS_KEY = "orrery.edits";
 const EDITS_CHARACTERS_MAX = 200_000;
 
 /** @typedef {{ text?: string, error?: string | number, isStored?: boolean }} Answer */
+
+/** Listing the cache is slow, so only the first download of a visit trims it. */
+let isTrimmed = false;
 
 /**
  * Returns whether asking again would get the same error.
@@ -42,6 +47,8 @@ export async function storedText(url, age = Infinity) {
 async function keep(url, text) {
   const cache = await openCache();
   await cache?.put(url, new Response(text, { headers: { "stored-at": `${Date.now()}` } }));
+  if (isTrimmed) return;
+  isTrimmed = true;
   for (const old of (await cache?.keys())?.slice(0, -TEXTS_MAX) ?? []) await cache?.delete(old);
 }
 
@@ -58,6 +65,16 @@ export async function readText(url, bytesMax) {
   if (answer.text !== undefined || isFinal(answer.error)) return answer;
   const text = await storedText(url);
   return text === undefined ? answer : { text, isStored: true };
+}
+
+/**
+ * Downloads a text, unless its stored copy is as recent as a listing must be.
+ * @param {URL | string} url
+ * @returns {Promise<Answer>}
+ */
+export async function readRecent(url) {
+  const text = await storedText(url, LISTING_AGE);
+  return text === undefined ? readText(url) : { text };
 }
 
 /** @returns {Map<string, string>} The reader's text of each edited block, the latest last. */
