@@ -135,10 +135,13 @@ test("pasted Markdown is inert, fixes its manifest, and is kept with its session
     assert.equal(await button(page, "Run as a tutorial").count(), 0);
     const manifest = "apiVersion: v1\nkind: Namespace\nmetadata:\n  name: lab\n  annotation: {a: b}";
     const markup = '<img src="x" onerror="window.hasRun = true"> ![diagram](https://a.example/b.png)';
-    await paste(page, `# Lab\n\n${markup}\n\n\`\`\`yaml\n${manifest}\n\`\`\`\n\nTry \`kubectl get ns default\`.\n`);
+    const diagram = "~~~mermaid\ngraph LR; client --> pod\n~~~";
+    await paste(page, `# Lab\n\n${markup}\n\n\`\`\`yaml\n${manifest}\n\`\`\`\n\nTry \`kubectl get ns default\`.\n\n${diagram}\n`);
     await press(page, "Run as a tutorial");
     await see(page, "Image not loaded: diagram");
     assert.equal(await page.locator(".reader img").count(), 0);
+    await see(page, "This Mermaid diagram is not drawn here.");
+    assert.equal(await page.locator(".reader .language-mermaid").isVisible(), false);
     await press(page, "kubectl get ns default");
     await seeOutput(page.locator("orrery-block"), "Active");
     await press(block(page, 1), "Save");

@@ -10,6 +10,7 @@ import { Blocks } from "./blocks.js";
 import { findCommands } from "./inline.js";
 import { LabFrame, placeBlocks } from "./lab.js";
 import { markNames } from "./names.js";
+import { foldDiagrams } from "./pictures.js";
 import { renderInto } from "./render.js";
 import { confirm, isConfirmed, loadFolder, loadPage, storedListing } from "./source.js";
 import { Supplier } from "./supplier.js";
@@ -227,6 +228,7 @@ class Reader {
     const { article, title } = this.#addArticle(text, path);
     const blocks = [...findBlocks(article), ...findCommands(article)];
     this.#blocks.attach(article, blocks, this.#base);
+    foldDiagrams(article, this.#base);
     this.#fillHeader(header, path);
     const isInert = this.#markNames(article) + this.#blocks.panels.length === 0 && kind === "text";
     setText(this.#problem, isStored ? say("stored", place?.owner) : isInert ? say("noBlocks") : "");
@@ -277,6 +279,7 @@ class Reader {
       this.#host.replaceChildren(frame.head, this.#problem, frame.top);
       const { article } = this.#addArticle(lab.markdown, lab.path);
       this.#blocks.attach(article, placeBlocks(article, lab.blocks), `${this.#base} ${lab.shown}`);
+      foldDiagrams(article, this.#textAddress());
       this.#markNames(article);
       this.#host.append(frame.foot);
       this.#host.scrollTop = 0;
@@ -303,22 +306,27 @@ class Reader {
     headings.find((it) => anchorOf(it) === hash || anchorOf(it).endsWith(`-${hash.slice(1)}`))?.scrollIntoView();
   }
 
+  /** Returns the address of the text shown. Those of a lab may be in folders below its index. */
+  #textAddress() {
+    const { web, top } = this.#place ?? {};
+    return this.#lab?.path && top ? fileUrl(this.#lab.path, web ?? top).href : this.#base;
+  }
+
   /**
    * Follows a link of the text without leaving the playground.
    * @param {MouseEvent} event
    */
   #follow(event) {
-    const link = event.target instanceof Element ? event.target.closest("article a") : null;
+    // Only the reader's own links have a target.
+    const link = event.target instanceof Element ? event.target.closest("article a:not([target])") : null;
     const target = link?.getAttribute("href");
     if (!link || !target) return;
     event.preventDefault();
     if (target.startsWith("#")) return this.#scrollTo(target);
     if (SIMULATED.test(target)) return this.#visit(link, target);
-    const { web, top } = this.#place ?? {};
-    // The texts of a lab may be in folders below its index.
-    const own = this.#lab?.path && top ? fileUrl(this.#lab.path, web ?? top).href : this.#base;
+    const web = this.#place?.web;
     // On GitHub, a path from the top is one of the repository.
-    const [path, base] = web && /^\/[^/]/.test(target) ? [`.${target}`, web] : [target, own || undefined];
+    const [path, base] = web && /^\/[^/]/.test(target) ? [`.${target}`, web] : [target, this.#textAddress() || undefined];
     const url = URL.canParse(path, base) ? new URL(path, base) : undefined;
     if (url && this.#place && isNextPage(url, this.#place)) this.#go(url.href, "link");
     else if (url && /^https?:$/.test(url.protocol)) open(url, "_blank", "noreferrer");

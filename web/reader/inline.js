@@ -1,6 +1,7 @@
 // Commands within a sentence. Each is a button, whose block appears below the paragraph once it runs.
 
 import { escapeHtml, highlight } from "../manual/markdown.js";
+import { say } from "./texts.js";
 
 /** @import { Block, Source } from "../embed/blocks.js" */
 
@@ -10,7 +11,7 @@ import { escapeHtml, highlight } from "../manual/markdown.js";
 const COMMAND = /^(?:\$ )?kubectl +[a-z-]+ +(?!.*(?:\.\.\.|…))\S/;
 const INLINE_MAX = 300;
 
-/** @param {Source} source */
+/** @param {Pick<Source, "text" | "language">} source */
 export function codeBlock({ text, language }) {
   const pre = Object.assign(document.createElement("pre"), { tabIndex: 0 });
   const innerHTML = highlight(escapeHtml(text), language);
@@ -45,6 +46,10 @@ export function inlineBlock(node, source) {
 export function findCommands(article) {
   const spans = [...article.querySelectorAll("code:not(pre *, a *), blockquote > p:not(:has(*))")];
   const commands = spans.filter(({ textContent }) => COMMAND.test(textContent) && !textContent.includes("\n"));
+  if (commands.length > INLINE_MAX) {
+    const textContent = say("commandsCut", `${INLINE_MAX}/${commands.length}`);
+    article.prepend(Object.assign(document.createElement("p"), { className: "reader__notice", textContent }));
+  }
   return commands.slice(0, INLINE_MAX).map((span) => {
     const text = span.textContent.replace(/^\$ /, "").trim();
     const source = { language: "sh", title: "", lead: "", marks: "exec optional", text };

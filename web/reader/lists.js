@@ -13,7 +13,18 @@ const escaped = (text) => `${text ?? ""}`.replace(/\s+/g, " ").replace(/[!-/:-@[
  * @param {unknown} title
  * @param {string} path
  */
-const link = (title, path) => `[${escaped(title)}](<./${path.split("/").map(encodeURIComponent).join("/")}>)`;
+export const link = (title, path) => `[${escaped(title)}](<./${path.split("/").map(encodeURIComponent).join("/")}>)`;
+
+/**
+ * Returns the lines of a list, and a sentence if it is cut.
+ * @template T
+ * @param {T[]} entries
+ * @param {(entry: T) => string} lineOf
+ */
+export function listOf(entries, lineOf) {
+  const cut = entries.length > ENTRIES_MAX ? `\n\n> ${say("listCut", `${ENTRIES_MAX}/${entries.length}`)}` : "";
+  return entries.slice(0, ENTRIES_MAX).map(lineOf).join("\n") + cut;
+}
 
 /**
  * Returns the page of Killercoda's structure.json or of a pathway of Katacoda, if it lists anything.
@@ -23,12 +34,12 @@ export function labsPage(json) {
   try {
     const { title, description, items, courses } = JSON.parse(json);
     /** @type {{ path?: string, course_id?: string, title?: string, description?: string }[]} */
-    const entries = (items ?? courses).slice(0, ENTRIES_MAX);
-    const lines = entries.map((entry) => {
+    const entries = items ?? courses;
+    const list = listOf(entries, (entry) => {
       const path = `${entry.path ?? entry.course_id}`.replace(/\/$/, "");
       return `1. ${link(entry.title ?? path, `${path}/`)}  \n   ${escaped(entry.description)}`;
     });
-    return [`# ${escaped(title ?? say("labs"))}`, escaped(description), lines.join("\n")].join("\n\n");
+    return [`# ${escaped(title ?? say("labs"))}`, escaped(description), list].join("\n\n");
   } catch {
     return undefined;
   }
@@ -47,8 +58,8 @@ export function folderPage(folder, listing, owner) {
   const labs = below.filter((path) => path.endsWith(INDEX)).map((path) => path.slice(0, 1 - INDEX.length));
   const names = new Set(below.map((path) => path.replace(/\/.*/, "/"))).difference(new Set(labs));
   const section = (/** @type {string} */ title, /** @type {string[]} */ paths) => {
-    const lines = paths.slice(0, ENTRIES_MAX).map((path) => `- ${link(path, path)}`);
-    return lines.length > 0 ? `## ${title}\n\n${lines.join("\n")}\n\n` : "";
+    const list = listOf(paths, (path) => `- ${link(path, path)}`);
+    return list && `## ${title}\n\n${list}\n\n`;
   };
   const files = folder ? ["../", ...names] : [...names];
   return `# ${escaped(folder || owner)}\n\n${section(say("labs"), labs)}${section(say("files"), files)}`;

@@ -2,8 +2,10 @@
 //
 // Invariant: an image of another host loads only after the reader has asked for it.
 
+import { addChild } from "../embed/panel.js";
 import { confirm, isConfirmed } from "./source.js";
 import { say } from "./texts.js";
+import { addLink } from "./widgets.js";
 
 /**
  * @typedef {object} Images Where the images of a text are.
@@ -29,6 +31,21 @@ export function placeFigures(text) {
     const title = link.querySelector("img")?.alt || name;
     const src = new URL(`../embed/?${query}`, import.meta.url).href;
     link.replaceWith(Object.assign(document.createElement("iframe"), { title, loading: "lazy", src }));
+  }
+}
+
+/**
+ * Folds the code of each Mermaid diagram. The library that draws them is too large for the site.
+ * @param {HTMLElement} article
+ * @param {string} address The original page; empty if the text was pasted.
+ */
+export function foldDiagrams(article, address) {
+  for (const pre of article.querySelectorAll("pre:has(> .language-mermaid)")) {
+    const fold = document.createElement("details");
+    addChild(fold, "summary").textContent = say("diagram");
+    if (address) addLink(addChild(fold, "p"), say("seeSource"), address);
+    pre.replaceWith(fold);
+    fold.append(pre);
   }
 }
 

@@ -16,6 +16,21 @@ const TEXTS = {
   all: ["Run all", "모두 실행"],
   counts: ["$ blocks passed", "블록 $ 통과"],
   noBlocks: ["This page has no block that can run.", "이 문서에는 실행할 수 있는 블록이 없습니다."],
+  listCut: ["This list is too long, so only the first $ entries are shown.", "목록이 너무 길어 앞의 항목만 표시합니다($)."],
+  commandsCut: [
+    "Only the first $ commands within sentences have a button. Type the others in the terminal.",
+    "문장 속 명령이 너무 많아 앞의 명령에만 버튼이 있습니다($). 나머지는 터미널에 입력하세요.",
+  ],
+  noSection: [
+    "GitHub did not list the pages of this section. Try again later, or follow the link to the source above.",
+    "GitHub에서 이 섹션의 문서 목록을 받지 못했습니다. 잠시 후 다시 시도하거나 위의 출처 링크를 여세요.",
+  ],
+  inEnglish: [
+    "This translation has no commands to run. Open the English page, which has them.",
+    "이 번역에는 실행할 명령이 없습니다. 명령이 있는 영어 문서를 여세요.",
+  ],
+  diagram: ["This Mermaid diagram is not drawn here.", "이 Mermaid 다이어그램은 여기에서 그리지 않습니다."],
+  seeSource: ["See it on the original page", "원본 문서에서 보기"],
   loadImages: ["Load the images from $ and other sites", "$ 등 다른 사이트의 이미지 불러오기"],
   note: ["Note", "참고"],
   tip: ["Tip", "팁"],
