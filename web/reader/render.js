@@ -4,6 +4,7 @@
 import EMOJI from "markdown-it-emoji/lib/data/full.mjs";
 import { escapeHtml, inlineTokens, parse, render } from "../manual/markdown.js";
 import { toCommonMark } from "./dialects.js";
+import { codeBlock } from "./inline.js";
 import { placeFigures, placeImages } from "./pictures.js";
 import { TAGS, sanitize } from "./sanitize.js";
 import { say } from "./texts.js";
@@ -64,6 +65,18 @@ function addGitHubSyntax(text) {
 }
 
 /**
+ * Turns each paragraph that has only code into a block. The HTML pages of kubernetes.io write commands so.
+ * @param {DocumentFragment} text
+ */
+function addCommandBlocks(text) {
+  const squeezed = (/** @type {string} */ it) => it.replace(/\s/g, "");
+  for (const paragraph of text.querySelectorAll("p:has(code)")) {
+    const code = [...paragraph.querySelectorAll("code")].map((it) => it.textContent.trim()).join("\n");
+    if (squeezed(code) === squeezed(paragraph.textContent)) paragraph.replaceWith(codeBlock({ text: code, language: "sh" }));
+  }
+}
+
+/**
  * @param {HTMLElement} article
  * @param {string} source
  * @param {Images} images
@@ -72,6 +85,7 @@ function addGitHubSyntax(text) {
 export function renderInto(article, source, images) {
   const start = images.isWebsite ? source.search(DOCTYPE) : -1;
   const text = sanitize(start < 0 ? markdownToHtml(source) : source.slice(start));
+  if (start >= 0) addCommandBlocks(text);
   addGitHubSyntax(text);
   placeFigures(text);
   placeImages(text, images);

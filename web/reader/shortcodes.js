@@ -8,8 +8,10 @@ const MINOR = 36;
 const PATCH = 2;
 /** @type {Record<string, number>} The releases between it and the one that `skew` names. */
 const SKEWS = { prevMinorVersion: -1, oldestMinorVersion: -2, nextMinorVersion: 1 };
-/** The most samples and includes that one page downloads. */
+/** The most samples, includes and feature gates that one page downloads. */
 const FILES_MAX = 60;
+const GATES = "docs/reference/command-line-tools-reference/feature-gates/";
+const STAGE = /- stage: *"?(\w+)[^]*?fromVersion: *["']?1\.(\d+)/g;
 const SHORTCODE = /( *)\{\{[<%]-? *(\/?) *([\w/-]+)((?:"[^"]*"|[^}"])*?)\/? *-?[>%]\}\}/g;
 const COMMENT = /\{\{[<%] *comment *[>%]\}\}[^]*?\{\{[<%] *\/comment *[>%]\}\}/g;
 /** @type {Record<string, string[]>} */
@@ -21,6 +23,8 @@ const LABELS = {
   note: ["Note:", "참고:"],
   caution: ["Caution:", "주의:"],
   warning: ["Warning:", "경고:"],
+  state: ["Feature state:", "기능 상태:"],
+  gate: ["Feature gate:", "기능 게이트:"],
 };
 
 /**
@@ -38,6 +42,8 @@ function argument(text, name = "") {
  * @param {string} args
  */
 function fileOf(name, args) {
+  const gate = argument(args, "feature_gate_name");
+  if (gate) return `${GATES}${gate}.md`;
   if (name === "include") return `includes/${argument(args)}`;
   return /^(code_sample|codenew|code)$/.test(name) ? `examples/${argument(args, "file")}` : "";
 }
@@ -51,13 +57,6 @@ function skew(args) {
   if (name === "currentPatchVersion") return `1.${MINOR}.${PATCH}`;
   const distance = name.endsWith("AddMinor") ? Number(count) : (SKEWS[name] ?? 0);
   return `1${separator}${MINOR + distance}`;
-}
-
-/** @param {string} args */
-function featureState(args) {
-  const gate = argument(args, "feature_gate_name");
-  if (gate) return `**Feature gate:** \`${gate}\``;
-  return `**Feature state:** \`Kubernetes ${argument(args, "for_k8s_version") || `v1.${MINOR}`} [${argument(args, "state")}]\``;
 }
 
 class Expander {
@@ -79,6 +78,20 @@ class Expander {
     return LABELS[name]?.[this.#language === "ko" ? 1 : 0] ?? name;
   }
 
+  /**
+   * Returns a feature's stage. That of a gate is its stage in the simulated release, or else its first.
+   * @param {string} args
+   * @param {string} [gateFile]
+   */
+  #featureState(args, gateFile = "") {
+    const gate = argument(args, "feature_gate_name");
+    const stages = [...gateFile.matchAll(STAGE)];
+    const [, stage = argument(args, "state"), minor = MINOR] = stages.findLast((it) => Number(it[2]) <= MINOR) ?? stages[0] ?? [];
+    const version = argument(args, "for_k8s_version") || `v1.${minor}`;
+    const state = stage && `**${this.#label("state")}** \`Kubernetes ${version} [${stage}]\``;
+    return [state, gate && `**${this.#label("gate")}** \`${gate}\``].filter(Boolean).join(" ");
+  }
+
   /** @param {string} args */
   #tab(args) {
     const name = argument(args, "name");
@@ -97,19 +110,22 @@ class Expander {
   #open(name, args) {
     const path = fileOf(name, args);
     const text = this.files.get(path);
+    if (name === "feature-state") return this.#featureState(args, text);
     if (path && text === undefined) return `*${path}*`;
     if (name === "include") return (text ?? "").replace(/^---\n[^]*?\n---\n/, "").replace(SHORTCODE, "$1");
     if (path) return `\n\`\`\`\`${path.split(".").pop()} title="${path.split("/").pop()}"\n${text?.trimEnd()}\n\`\`\`\`\n`;
     if (name === "tabs") this.#hasRunnableTab = false;
     if (name === "tab") return this.#tab(args);
     if (name === "highlight") return `\`\`\`${argument(args)}`;
+    if (name === "mermaid") return "```mermaid";
     if (name === "heading") return this.#label(argument(args));
-    if (name in LABELS) return `**${this.#label(name)}**`;
-    if (name === "skew") return skew(args);
-    if (name === "param") return `v1.${MINOR}`;
-    if (name === "feature-state") return featureState(args);
+    // A tag, because the page may be HTML.
+    if (name in LABELS) return `<strong>${this.#label(name)}</strong>`;
+    if (name === "skew" || name === "latest-semver") return skew(args);
+    if (name === "param" || name === "latest-version") return `v1.${MINOR}`;
     if (name === "figure") return `![${argument(args, "alt")}](${argument(args, "src")})\n\n${argument(args, "caption")}`;
-    if (name === "tutorials/module") return `- [${argument(args, "title")}](${argument(args, "path")})`;
+    const home = this.#language === "en" ? "" : `/${this.#language}`;
+    if (name === "tutorials/module") return `- [${argument(args, "title")}](${home}${argument(args, "path")})`;
     const shown = ["text", "term_id", "caption", "alt"].map((key) => argument(args, key));
     return shown.find(Boolean) ?? "";
   }
@@ -117,7 +133,7 @@ class Expander {
   /** @param {string} text */
   expand(text) {
     return text.replace(SHORTCODE, (_, margin, slash, name, args) => {
-      const ends = { tab: this.#tabEnd, highlight: "```" };
+      const ends = { tab: this.#tabEnd, highlight: "```", mermaid: "\n```" };
       const result = slash ? (Reflect.get(ends, name) ?? "") : this.#open(name, args);
       return margin + result.replaceAll("\n", `\n${margin}`);
     });
@@ -134,12 +150,15 @@ export async function expandShortcodes(source, top, language) {
   const text = source.replace(COMMENT, "");
   const expander = new Expander(language);
   const paths = new Set([...text.matchAll(SHORTCODE)].map(([, , , name, args]) => fileOf(name, args)));
+  const isGate = (/** @type {string} */ path) => path.startsWith(GATES);
   const read = async (/** @type {string} */ path) => {
-    for (const folder of new Set([language, "en"])) {
+    for (const folder of new Set([isGate(path) ? "en" : language, "en"])) {
       const found = await readText(fileUrl(`content/${folder}/${path}`, top));
       if (found.text !== undefined) return expander.files.set(path, found.text);
     }
   };
-  await Promise.all([...paths].filter(Boolean).slice(0, FILES_MAX).map(read));
+  // A gate must not take the place of a sample.
+  const wanted = [...paths].filter(Boolean).sort((a, b) => Number(isGate(a)) - Number(isGate(b)));
+  await Promise.all(wanted.slice(0, FILES_MAX).map(read));
   return expander.expand(text);
 }

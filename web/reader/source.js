@@ -4,16 +4,14 @@
 
 import { fileUrl } from "../embed/files.js";
 import { filePage, folderPage, labsPage } from "./lists.js";
-import { expandShortcodes } from "./shortcodes.js";
-import { isFinal, readText, storedText } from "./store.js";
+import { LISTING_AGE, isFinal, readText, storedText } from "./store.js";
+import { websitePage } from "./website.js";
 
 /** @import { Place } from "./address.js" */
 
 const CONFIRMED_KEY = "orrery.sources";
 const CONFIRMED_MAX = 100;
 const TREE_BYTES_MAX = 16 << 20;
-/** GitHub allows each address 60 listings an hour, which a whole class may share. */
-const LISTING_AGE = 3_600_000;
 /** Other projects have an index.json too. */
 const LAB_FIELD = /"(details|backend)"/;
 /** The mode of a symbolic link in a Git tree. */
@@ -114,7 +112,7 @@ async function pageOf({ top, language }, path, text) {
     return labs ? { kind: "list", text: labs, path } : undefined;
   }
   if (/\.ya?ml$/.test(path)) return { kind: "manifest", text: filePage(path, text), path, file: text };
-  return { kind: "text", text: language ? await expandShortcodes(text, top, language) : text, path };
+  return language ? websitePage(path, text, top, language) : { kind: "text", text, path };
 }
 
 /**
