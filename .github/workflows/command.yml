@@ -17,6 +17,8 @@ concurrency:
 
 jobs:
   build:
+    # A fork that only hosts the page needs no builds of the command.
+    if: ${{ !github.event.repository.fork || github.ref != 'refs/heads/main' }}
     name: ${{ matrix.name }}
     strategy:
       fail-fast: false

@@ -13,9 +13,11 @@ concurrency:
   cancel-in-progress: true
 
 # GitHub sets CI, so a missing program or font fails a job. Third-party test data is not in the
-# repository, so the summary lists the tests that need it as skipped.
+# repository, so the summary lists the tests that need it as skipped. A fork that only hosts the page
+# runs no tests for its main branch.
 jobs:
   native:
+    if: ${{ !github.event.repository.fork || github.ref != 'refs/heads/main' }}
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     steps:
@@ -34,6 +36,7 @@ jobs:
       - run: cargo xtask test lint native
 
   browser:
+    if: ${{ !github.event.repository.fork || github.ref != 'refs/heads/main' }}
     # The image has Chrome.
     runs-on: ubuntu-24.04
     timeout-minutes: 90
