@@ -23,7 +23,7 @@ wait 30s
 ";
 
 /// The record hash of `SCRIPT` in each version. Add a row; never change one that was released.
-const HASHES: [(&str, u64); 18] = [
+const HASHES: [(&str, u64); 19] = [
     ("0.1.0", 0x56ba_2f5c_cb49_1f03),
     ("0.2.0", 0x08bd_e041_b37b_6373),
     ("0.3.0", 0x08bd_e041_b37b_6373),
@@ -42,6 +42,7 @@ const HASHES: [(&str, u64); 18] = [
     ("0.10.2", 0x3f18_aef4_c540_8a92),
     ("0.10.3", 0x3f18_aef4_c540_8a92),
     ("0.11.0", 0x3f18_aef4_c540_8a92),
+    ("0.11.1", 0x3f18_aef4_c540_8a92),
 ];
 
 #[test]

@@ -31,6 +31,10 @@ impl Cidr {
         address.to_bits() & mask(self.prefix_len) == self.first
     }
 
+    pub fn overlaps(self, other: Self) -> bool {
+        self.contains(other.address()) || other.contains(self.address())
+    }
+
     /// Returns whether the range is a single address (`/32`).
     pub fn is_single_address(self) -> bool {
         self.prefix_len == 32

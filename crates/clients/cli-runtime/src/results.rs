@@ -11,7 +11,7 @@ const READS_MAX: usize = 100;
 /// Maximum number of declined requests, and of missing programs.
 const MESSAGES_MAX: usize = 8;
 /// Maximum number of characters of a message that declines something.
-const MESSAGE_CHARS: usize = 200;
+const MESSAGE_CHARS: usize = 400;
 
 /// What the programs of a command line did.
 #[derive(Clone, Debug, Default)]
@@ -235,7 +235,11 @@ impl Results {
 
     pub fn add_declined(&mut self, message: &str) {
         let line = message.lines().next().unwrap_or_default();
-        add_new(&mut self.declined, line.chars().take(MESSAGE_CHARS).collect(), MESSAGES_MAX);
+        let line = match line.char_indices().nth(MESSAGE_CHARS) {
+            Some((end, _)) => format!("{}…", &line[..end]).into(),
+            None => line.into(),
+        };
+        add_new(&mut self.declined, line, MESSAGES_MAX);
     }
 
     pub fn add_missing_program(&mut self, program: MissingProgram) {

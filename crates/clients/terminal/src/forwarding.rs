@@ -117,6 +117,12 @@ impl Clients {
 }
 
 impl Terminal {
+    /// Names the ports of the workstation whose calls its owner routes to a machine.
+    #[doc(hidden)]
+    pub fn set_mapped_ports(&mut self, ports: Vec<u16>) {
+        self.world.mapped_ports = ports;
+    }
+
     /// Takes a call back if it goes to a port that kubectl forwards at `ip`, and returns whether it
     /// does. The call continues on the next [`MACHINE`] timer.
     #[doc(hidden)]

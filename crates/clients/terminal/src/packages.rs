@@ -5,14 +5,17 @@ use super::host::RemoteMachine;
 use orrery_api::Str;
 
 /// Programs, and how the dpkg status entries of the packages that contain them begin.
-const PACKAGES: [(&str, &str); 10] = [
+const PACKAGES: [(&str, &str); 13] = [
     ("containerd", "containerd"),
     ("crictl", "cri-tools\n"),
     ("ctr", "containerd"),
+    ("dig", "bind9-dnsutils\n"),
     ("exportfs", "nfs-kernel-server\n"),
+    ("host", "bind9-dnsutils\n"),
     ("kubeadm", "kubeadm\n"),
     ("kubectl", "kubectl\n"),
     ("kubelet", "kubelet\n"),
+    ("nslookup", "bind9-dnsutils\n"),
     ("runc", "containerd"),
     ("showmount", "nfs-common\n"),
     ("tree", "tree\n"),

@@ -59,6 +59,8 @@ const TERMINAL_PROGRAMS: [&str; 31] = [
 /// Shells and process utilities, in addition to the common programs.
 const PROCESS_UTILS: [&str; 11] =
     ["bash", "dash", "nice", "nohup", "sh", "sleep", "sudo", "timeout", "watch", "xargs", "yes"];
+/// BIND's tools, which a machine can install.
+const DNS_TOOLS: [&str; 3] = ["dig", "host", "nslookup"];
 /// The local port that leads to the API server.
 const SERVER_PORT: u16 = 6443;
 /// The workstation's `/etc/hosts`. The machines also consult it, so it names no host.
@@ -116,6 +118,8 @@ pub(crate) struct Workstation {
     pub rich_text: Option<Text>,
     /// The local ports that kubectl serves.
     pub served: Vec<Served>,
+    /// The local ports that lead to a machine.
+    pub mapped_ports: Vec<u16>,
     /// The calls in flight that have yet to be handed to the kubectl that serves their port.
     pub forwarded: Vec<ForwardedCall>,
     /// The ID and command of each workstation process.
@@ -158,6 +162,7 @@ impl Default for Workstation {
             last_call: 0,
             rich_text: None,
             served: Vec::new(),
+            mapped_ports: Vec::new(),
             forwarded: Vec::new(),
             running: Vec::new(),
             hosts: VecMap::new(),
@@ -250,14 +255,15 @@ impl Workstation {
     }
 
     /// Blocks a process on a network call. A call to the workstation's localhost is refused at
-    /// once, unless its port is forwarded or the API server's.
+    /// once, unless its port is forwarded, mapped or the API server's.
     pub(crate) fn call(&mut self, id: u32, mut request: NetRequest) -> ProgramState {
         let from = self.hosts.get(&self.current_env_id).map(|host| host.id);
         let is_local = request.host().is_some_and(is_localhost);
         let forwarder =
             self.forwarder(self.current_env_id, Ipv4Addr::LOCALHOST, &request).filter(|_| is_local);
-        if from.is_none() && is_local && forwarder.is_none() && request.port() != Some(SERVER_PORT)
-        {
+        let is_open = |port: u16| port == SERVER_PORT || self.mapped_ports.contains(&port);
+        let is_served = forwarder.is_some() || request.port().is_some_and(is_open);
+        if from.is_none() && is_local && !is_served {
             let result = match request.port() {
                 Some(_) => NetResult::Refused(Ipv4Addr::LOCALHOST),
                 None => NetResult::Reached(Ipv4Addr::LOCALHOST),
@@ -417,7 +423,8 @@ impl userland::World for Workstation {
         if self.hosts.get(&self.current_env_id).is_some_and(|it| it.lacks_package(program)) {
             return false;
         }
-        names().any(|name| name == program) || self.current_env_id > 0 && host::is_tool(program)
+        let is_of_machines = host::is_tool(program) || DNS_TOOLS.contains(&program);
+        names().any(|name| name == program) || self.current_env_id > 0 && is_of_machines
     }
 
     fn overrides_program(&self, program: &str) -> bool {
@@ -476,6 +483,9 @@ impl userland::World for Workstation {
                     Some(Err(start)) => start,
                     None => ProgramState::NotFound,
                 };
+            }
+            _ if self.current_env_id > 0 && DNS_TOOLS.contains(&name) => {
+                return self.call(id, NetRequest::Dns(argv.into()));
             }
             "nano" | "vi" | "vim" => {
                 if let Err(reason) = self.check_editor_args(args) {

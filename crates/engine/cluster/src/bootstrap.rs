@@ -64,6 +64,8 @@ impl Cluster {
         if config.lenient_etcd || config.style == Style::Etcd {
             terminal.make_etcd_lenient();
         }
+        let machines = config.master_machines.iter().chain(&config.workers);
+        terminal.set_mapped_ports(machines.flat_map(|it| &it.ports).map(|it| it.0).collect());
         if config.style == Style::Kubeadm {
             terminal.trust(&root_ca(&config, &topology));
         }
@@ -101,6 +103,7 @@ impl Cluster {
             event_causes: Default::default(),
             outside: Outside::default(),
             outboxes: Outboxes::default(),
+            wanted: None,
             topology: Arc::new(topology),
             config: Arc::new(config),
         };

@@ -146,8 +146,8 @@ pub struct Machine {
     pub name: Str,
     /// The IP address; empty for the default.
     pub ip: Str,
-    /// The port of the workstation's loopback address that leads to its sshd; 0 for none.
-    pub ssh_port: u16,
+    /// The ports of the workstation's loopback address that lead here, each with its own port.
+    pub ports: Vec<(u16, u16)>,
     /// The CPU capacity, such as `4`.
     pub cpu: Str,
     /// The memory capacity, such as `8Gi`.
@@ -180,6 +180,8 @@ pub struct Costs {
 }
 
 impl Machine {
+    pub const SSH_PORT: u16 = 22;
+
     /// Creates a master with 2 CPUs and 4 GiB of memory.
     pub fn master(name: impl Into<Str>) -> Self {
         Self { cpu: Str::new_static("2"), memory: Str::new_static("4Gi"), ..Self::new(name) }
@@ -190,7 +192,7 @@ impl Machine {
         Self {
             name: name.into(),
             ip: Str::default(),
-            ssh_port: 0,
+            ports: Vec::new(),
             cpu: Str::new_static("4"),
             memory: Str::new_static("8Gi"),
             disk: Str::new_static("100Gi"),
@@ -227,6 +229,13 @@ impl Config {
             Some(at) => self.workers.get(at),
             None => self.master_machines.get(usize::from(host.0)),
         }
+    }
+
+    /// Returns the host and the port to which a port of the workstation's loopback address leads.
+    pub(crate) fn mapped_port(&self, port: u16) -> Option<(HostId, u16)> {
+        let mut hosts = (0..u16::from(self.masters) + self.workers.len() as u16).map(HostId);
+        let target = |host| self.machine(host)?.ports.iter().find(|it| it.0 == port);
+        hosts.find_map(|host| Some((host, target(host)?.1)))
     }
 
     /// Returns the playground's default: a kubeadm cluster with 3 masters and 3 workers.

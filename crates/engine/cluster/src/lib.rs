@@ -31,8 +31,7 @@
 //!     Lookups and diagnoses run on a `View`, which changes nothing.
 //! - `pod_kubectl` runs kubectl for programs in pods, each process on its own connection.
 //! - `logins` connects SSH sessions to machines. Its `minikube`, `kind` and `docker` continue as
-//!   kubectl, ssh or a script, and keep no state. `host_config`, `services` and `flags` apply
-//!   edited files.
+//!   kubectl, ssh or a script. `host_config`, `services` and `flags` apply edited files.
 //! - `host_path` volumes are directories of a machine. Network disks belong to the cluster, so data
 //!   follows its pod. An `nfs` volume is a directory of the machine that serves it.
 //! - `zones` resolves `zone/NAME` to its workers, so that losing a zone is one command.
@@ -199,6 +198,7 @@ pub struct Cluster {
     event_causes: event_causes::EventCauses,
     outside: Outside,
     outboxes: Outboxes,
+    wanted: Option<Arc<logins::kind::WantedCluster>>,
 }
 
 impl Cluster {

@@ -26,8 +26,10 @@ const BASE: &str = "apt-transport-https=2.6.1 ca-certificates=20230311 curl=7.88
     gnupg=2.2.40-1.1 gnupg2=2.2.40-1.1 gpg=2.2.40-1.1 iptables=1.8.9-2 jq=1.6-2.1 \
     lsb-release=12.0-1 nano=7.2-1 software-properties-common=0.99.30-4 vim=2:9.0.1378-2 \
     wget=1.21.3-1";
-/// The further packages of Debian whose programs are simulated. Only `tree` is missing before.
-const OPTIONAL: &str = "coreutils=9.1-1 etcd-client=3.4.23-4 gettext-base=0.21-12 gzip=1.12-1 \
+/// The further packages of Debian whose programs are simulated. Only `tree` and BIND's tools are
+/// missing before.
+const OPTIONAL: &str = "bind9-dnsutils=1:9.18.33-1 dnsutils=1:9.18.33-1 \
+    coreutils=9.1-1 etcd-client=3.4.23-4 gettext-base=0.21-12 gzip=1.12-1 \
     iproute2=6.1.0-3 iputils-ping=3:20221126-1 less=590-2 netcat-openbsd=1.219-1 \
     openssh-client=1:9.2p1-2 openssl=3.0.16-1 procps=2:4.0.2-3 sshpass=1.09-1 tar=1.34-1 \
     telnet=0.17-44 tree=2.1.0-1";

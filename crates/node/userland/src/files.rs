@@ -299,6 +299,12 @@ pub fn absolute_path(cwd: &str, name: &str) -> String {
     format!("/{}", parts.join("/"))
 }
 
+/// Returns the entry that a command names from `cwd`. A final slash asks for a directory.
+pub fn entry_named(files: &dyn Files, cwd: &str, name: &str) -> Result<Entry, FsError> {
+    let entry = files.entry(&absolute_path(cwd, name))?;
+    if name.ends_with('/') && !entry.is_dir() { Err(FsError::NotDir) } else { Ok(entry) }
+}
+
 /// Returns the parent directory of an absolute path.
 pub fn parent_dir(path: &str) -> &str {
     path.rsplit_once('/').map_or("/", |(dir, _)| if dir.is_empty() { "/" } else { dir })

@@ -61,8 +61,8 @@ static LIBRARY: [LibraryManifest; 7] = [
     LibraryManifest {
         file: "ingress-nginx.yaml",
         repositories: &["kubernetes/ingress-nginx/"],
-        sites: &[],
-        paths: &["/deploy.yaml"],
+        sites: &["kind.sigs.k8s.io"],
+        paths: &["/deploy.yaml", "/deploy-ingress-nginx.yaml"],
         text: include_str!("../../../../../examples/ingress-nginx.yaml"),
     },
     LibraryManifest {
@@ -72,6 +72,26 @@ static LIBRARY: [LibraryManifest; 7] = [
         paths: &["/standard-install.yaml"],
         text: include_str!("../../../../../examples/gateway-api.yaml"),
     },
+];
+
+/// The edits that make ingress-nginx listen on a node's own ports, as its manifest for kind does.
+const KIND_EDITS: [(&str, &str); 5] = [
+    ("type: LoadBalancer", "type: NodePort"),
+    ("containerPort: 80", "containerPort: 80, hostPort: 80"),
+    ("containerPort: 443", "containerPort: 443, hostPort: 443"),
+    ("--ingress-class=nginx", "--ingress-class=nginx\n        - --watch-ingress-without-class=true"),
+    (
+        "      labels: {app.kubernetes.io/name: ingress-nginx}\n    spec:\n",
+        "      labels: {app.kubernetes.io/name: ingress-nginx, app.kubernetes.io/component: controller}
+    spec:
+      tolerations: [{key: node-role.kubernetes.io/control-plane, effect: NoSchedule}]
+      affinity:
+        nodeAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+          - weight: 100
+            preference: {matchExpressions: [{key: ingress-ready, operator: Exists}]}
+",
+    ),
 ];
 
 impl LibraryManifest {
@@ -88,7 +108,12 @@ impl LibraryManifest {
         })
     }
 
-    pub(super) fn text(&self) -> Str {
+    /// Returns the text that stands in for `url`.
+    pub(super) fn text(&self, url: &str) -> Str {
+        if url.contains("/provider/kind/") || url.starts_with("https://kind.sigs.k8s.io/") {
+            let edit = |text: String, (old, new): &(&str, &str)| text.replacen(old, new, 1);
+            return KIND_EDITS.iter().fold(self.text.to_owned(), edit).into();
+        }
         // The library's Gateway API also installs an implementation, which the release does not.
         let implementation = self.text.find("---\napiVersion: v1\nkind: Namespace");
         let end = implementation.filter(|_| self.file == "gateway-api.yaml");
@@ -224,7 +249,7 @@ mod tests {
             assert_eq!(at(&format!("{site}/manifests/tigera-operator.yaml")), None);
         }
         let gateway = "github.com/kubernetes-sigs/gateway-api/releases/v1/standard-install.yaml";
-        let text = at(gateway).unwrap().text();
+        let text = at(gateway).unwrap().text(gateway);
         let kinds: Vec<&str> = text.lines().filter(|line| line.starts_with("kind:")).collect();
         assert_eq!(kinds, ["kind: CustomResourceDefinition"; 4]);
     }

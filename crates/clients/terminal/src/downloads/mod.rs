@@ -222,7 +222,7 @@ impl Terminal {
             Ok(text)
         } else if let Some(manifest) = LibraryManifest::at(&url) {
             self.hint_about(&program, Hint::LibraryCopy(manifest.file));
-            Ok(manifest.text())
+            Ok(manifest.text(&url))
         } else if let Some((name, text)) = installers::stand_in(&url) {
             self.hint_about(&program, Hint::SimulatedProgram(name));
             Ok(text)

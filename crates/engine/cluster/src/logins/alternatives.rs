@@ -62,7 +62,6 @@ fn git(words: &[&str]) -> &'static str {
 
 fn kind(words: &[&str]) -> &'static str {
     match words {
-        ["get", "nodes"] => NODES,
         ["load", ..] => "Load an image by its name with: kind load docker-image IMAGE",
         _ => ONE_CLUSTER,
     }

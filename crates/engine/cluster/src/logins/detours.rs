@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use orrery_api::{Key, Object, Resource};
 use orrery_terminal::{self as terminal, Attempt, Detour, DetourKind};
+use orrery_userland::getopt::{Args, Style, Syntax};
 use orrery_userland::net::lookup_hosts_file;
 
 use super::shell_word;
@@ -12,6 +13,7 @@ use crate::Cluster;
 
 /// Runs a command in a temporary pod that has every network program of the terminal.
 const IN_POD: &str = "kubectl run toolbox --rm -i --restart=Never --image=nicolaka/netshoot";
+const QUOTES: [char; 2] = ['"', '\''];
 
 impl Cluster {
     /// Gives a hint for each new call of the terminal that cannot arrive.
@@ -53,9 +55,35 @@ impl Cluster {
         if machine.into_iter().chain([self.topology.user_host()]).find_map(is_listed).is_some() {
             return None;
         }
-        let line =
-            format!("{IN_POD} -n {} -- {command}", self.service_called(&target)?.namespace());
+        let service = self.service_called(&target)?;
+        let flags = self.flags_of_failed_pod().unwrap_or(format!(" -n {}", service.namespace()));
+        let line = format!("{IN_POD}{flags} -- {command}");
         Some(Detour { kind: DetourKind::ServiceName, target, line })
+    }
+
+    /// Returns the namespace and the labels of the pod in which a call was meant to run, if the
+    /// last kubectl failed to open one. They decide what a NetworkPolicy lets the call reach.
+    fn flags_of_failed_pod(&self) -> Option<String> {
+        let mut runs = self.terminal.runs().newest_first();
+        let last =
+            runs.find(|it| !it.results.writes().is_empty() || !it.results.failures().is_empty())?;
+        let words: Vec<&str> =
+            last.line.split_whitespace().map(|it| it.trim_matches(QUOTES)).collect();
+        let args = Args::parse(&words, Syntax::new(Style::Pflag, "n|namespace|l|labels|image"));
+        let opens_pod = args.operands.get(1) == Some(&"run") && args.has("i|stdin");
+        if !opens_pod || last.results.failures().is_empty() {
+            return None;
+        }
+        let flag = |names: &str, name: &str| {
+            let value = args.value(names)?.trim_matches(QUOTES);
+            Some(format!(" {name} {}", shell_word(value)))
+        };
+        Some(
+            [flag("n|namespace", "-n"), flag("l|labels", "--labels")]
+                .into_iter()
+                .flatten()
+                .collect(),
+        )
     }
 
     /// Returns whether an address is a pod's, or in the range of pods.

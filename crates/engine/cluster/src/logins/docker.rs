@@ -1,4 +1,4 @@
-//! `docker` on the workstation, as far as it prepares images for a cluster.
+//! `docker` on the workstation, as far as it prepares images for a cluster or enters a node.
 //!
 //! Invariant: an image is only a name, and each command says that it moved no contents.
 
@@ -7,8 +7,9 @@ use orrery_machines::tools::ToolResult;
 use orrery_terminal::HostResult;
 use orrery_userland::getopt::{Args, Style, Syntax};
 
-use super::script::{Outcome, note, noted, run_script};
+use super::script::{Outcome, exec, note, noted, run_script};
 use super::{alternatives, shell_word};
+use crate::Topology;
 
 /// The variable by which `minikube docker-env` sends new images to the nodes.
 pub(super) const ON_NODES: &str = "MINIKUBE_ACTIVE_DOCKERD";
@@ -20,13 +21,16 @@ const PUSHED: &str = "Orrery pushed nothing. Its nodes assume that most reposito
 const PULLED: &str = "Orrery pulled nothing. A node pulls an image when a pod needs it.";
 const LOGGED_IN: &str = "Orrery contacted no registry, and neither checked nor stored a password.";
 
-pub(super) fn run(args: &[&str]) -> Outcome {
+pub(super) fn run(args: &[&str], topology: &Topology) -> Outcome {
     let command = match args {
         ["builder" | "buildx" | "image", rest @ ..] => rest,
         _ => args,
     };
     let refusal = || alternatives::refusal("docker", args);
     let (verb, rest) = command.split_first().ok_or_else(refusal)?;
+    if *verb == "exec" {
+        return enter_node(rest, topology).ok_or_else(refusal);
+    }
     let parsed = Args::parse(rest, SYNTAX);
     match (*verb, &parsed.operands[..]) {
         _ if parsed.has("help") => Err(refusal()),
@@ -40,6 +44,20 @@ pub(super) fn run(args: &[&str]) -> Outcome {
             Err(ToolResult::failed(1, format!("docker: 'docker {verb}' requires {count}\n")))
         }
         _ => Err(refusal()),
+    }
+}
+
+/// Runs `docker exec` as a login, if it names a node, which is a container in kind.
+fn enter_node(args: &[&str], topology: &Topology) -> Option<HostResult> {
+    let parsed =
+        Args::parse(args, Syntax { stops_at_operand: true, ..Syntax::new(Style::Pflag, "") });
+    let is_plain = |(flag, _): &(&str, &str)| matches!(*flag, "i" | "t" | "interactive" | "tty");
+    let (node, command) = parsed.operands.split_first()?;
+    topology.host(node).filter(|_| parsed.flags.iter().all(is_plain))?;
+    match command {
+        [] => None,
+        ["bash" | "sh" | "/bin/bash" | "/bin/sh"] => Some(exec(&["ssh", node], &[])),
+        _ => Some(exec(&["ssh", node], &[&words(command)])),
     }
 }
 

@@ -1,23 +1,42 @@
 //! `kind`, whose clusters are contexts of the running cluster.
+//!
+//! A running cluster cannot change its machines. So for a `--config` with other ones, kind only
+//! notes a [`WantedCluster`], on which `Session::on_wanted_cluster` issues the commands again.
+
+use std::sync::Arc;
 
 use orrery_api::{Resource, Value, quote};
 use orrery_machines::tools::ToolResult;
 use orrery_sim::support::Table;
-use orrery_sim::{HostId, Printout, declined};
+use orrery_sim::{Duration, HostId, Printout, declined};
 use orrery_terminal::HostResult;
 use orrery_userland::files::absolute_path;
 use orrery_userland::getopt::{Args, Flags, Style};
+use orrery_userland::shell::eprint_command;
 
 use super::adoption::{KEPT, remove_contexts, use_context};
-use super::script::{Outcome, kubectl, note, run_script};
-use super::{alternatives, shell_word};
-use crate::Cluster;
+use super::script::{Outcome, kubectl, note, printed, run_script};
+use super::{alternatives, kind_config, shell_word};
+use crate::{Cluster, Config};
 
 const DEFAULT_NAME: &str = "kind";
 /// The manifests of local-path-provisioner, with a default StorageClass.
 pub const LOCAL_STORAGE: &str = include_str!("kind-storage.yaml");
 /// The command that prints the contexts that kind has added.
 const CONTEXTS: &str = "kubectl config get-clusters | sed -n '/^kind-/p'";
+
+/// The age up to which a cluster is replaced, because its whole time is played again.
+const REPLACED_AGE_MAX: Duration = Duration::from_secs(2 * 3600);
+const KEEPS_NODES: &str = "! The cluster keeps its nodes and its network, so --config has no \
+    effect. Orrery builds kind's nodes only in place of a new cluster in which nothing has changed";
+
+/// The cluster that `kind create cluster` has asked for, in place of the running one.
+#[derive(Debug)]
+pub(crate) struct WantedCluster {
+    pub config: Config,
+    /// The number of lines that had been entered then.
+    pub runs: u64,
+}
 
 /// Where a command runs, and what it reads.
 #[derive(Clone, Copy)]
@@ -40,12 +59,13 @@ impl Cluster {
                 Ok(delete(&args, &args.operands))
             }
             ["get", "clusters", rest @ ..] => Ok(list(&parse(rest)?)),
+            ["get", "nodes", rest @ ..] => parse(rest).map(|_| printed(self.node_names())),
             ["load", "docker-image", rest @ ..] => self.run_image_load("kind", rest),
             _ => Err(alternatives::refusal("kind", args)),
         }
     }
 
-    fn kind_create(&self, args: &Args<'_>, caller: Caller<'_>) -> Outcome {
+    fn kind_create(&mut self, args: &Args<'_>, caller: Caller<'_>) -> Outcome {
         let config = match args.value("config") {
             Some(file) => self.read_kind_config(file, caller)?,
             None => Value::Null,
@@ -66,15 +86,57 @@ impl Cluster {
             "if {CONTEXTS} | grep -qxF {context}; then\n{}exit 1\nfi\n",
             note(&creation_error(&taken))
         );
-        script += &note(&self.adoption_notice());
-        if args.has("config") {
-            script += &orrery_userland::shell::eprint_command(&(config_notice(&config) + "\n"));
-        }
+        script += &match args.has("config") {
+            true => self.follow_config(&config, name, caller.host)?,
+            false => note(&self.adoption_notice()),
+        };
         script += &self.add_context(&context, caller.host).map_err(|it| not_created(&it))?;
         script += &use_context(&context);
         script += &self.kind_defaults();
         script += &note(&format!("Set kubectl context to {}", quote(&context)));
         Ok(run_with_kubeconfig(args, &script))
+    }
+
+    /// Returns the script that says what becomes of a configuration.
+    fn follow_config(
+        &mut self,
+        file: &Value,
+        name: &str,
+        from: HostId,
+    ) -> Result<String, ToolResult> {
+        let notice: Printout = match kind_config::cluster_of(file, name, &self.config) {
+            Err(kind_config::Error::Invalid(reason)) => return Err(not_created(&reason)),
+            Err(kind_config::Error::NotSimulated(what)) => {
+                declined!("! {what} in --config are not simulated")
+            }
+            Ok(config) if kind_config::is_same(&config, &self.config) => {
+                let ignored = kind_config::ignored_fields(file).into_iter();
+                let notes = ignored.map(|it| note(&format!("! {it} has no effect here")));
+                let created = note(&format!("Creating cluster {} ...", quote(name)));
+                return Ok(created + &notes.collect::<String>());
+            }
+            Ok(config) => {
+                if from == self.topology.user_host() && self.is_new_and_unchanged() {
+                    let runs = self.terminal.runs().end();
+                    self.wanted = Some(Arc::new(WantedCluster { config, runs }));
+                }
+                KEEPS_NODES.into()
+            }
+        };
+        Ok(note(&self.adoption_notice()) + &eprint_command(&(notice + "\n")))
+    }
+
+    fn is_new_and_unchanged(&self) -> bool {
+        let runs = self.terminal.runs();
+        // The oldest runs are forgotten.
+        runs.get(0).is_some()
+            && runs.newest_first().all(|run| run.results.writes().is_empty())
+            && self.sim.now.since(self.config.start) <= REPLACED_AGE_MAX
+    }
+
+    fn node_names(&self) -> String {
+        let nodes = self.topology.hosts().filter(|host| self.has_kubelet(*host));
+        nodes.flat_map(|host| [self.topology.name(host).as_str(), "\n"]).collect()
     }
 
     fn read_kind_config(&self, file: &str, caller: Caller<'_>) -> Result<Value, ToolResult> {
@@ -119,22 +181,6 @@ fn creation_error(reason: &str) -> String {
 
 fn not_created(reason: &str) -> ToolResult {
     ToolResult::failed(1, creation_error(reason) + "\n")
-}
-
-/// Says what becomes of a configuration. One that changes how the API behaves is declined, because
-/// the commands after it would test another cluster than their author's.
-fn config_notice(config: &Value) -> Printout {
-    let owners = config.at("nodes").items().iter().chain([config]);
-    let mut patches = owners.flat_map(|it| it.at("kubeadmConfigPatches").items());
-    let changes_api = patches.any(|patch| patch.text().contains("ClusterConfiguration"))
-        || !config.at("featureGates").is_empty()
-        || !config.at("runtimeConfig").is_empty();
-    match changes_api {
-        true => declined!("! The control plane's settings in --config are not simulated"),
-        false => "! The cluster keeps its nodes and its network: the labels, mounts, port \
-                  mappings and other settings in --config have no effect here"
-            .into(),
-    }
 }
 
 fn delete(args: &Args<'_>, names: &[&str]) -> HostResult {

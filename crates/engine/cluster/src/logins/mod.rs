@@ -11,6 +11,7 @@ mod detours;
 mod docker;
 mod image_load;
 pub(crate) mod kind;
+mod kind_config;
 mod minikube;
 pub(crate) mod script;
 mod ssh;
@@ -23,6 +24,7 @@ use super::host_config::HostState;
 use super::topology::port;
 use super::{AnySink, Cluster, bootstrap};
 use orrery_api::{Collection, Quantity, Resource, Str};
+use orrery_cli_runtime::printers::go_template::GoTemplate;
 use orrery_kubelet as kubelet;
 use orrery_machines::tools::{self, Effect, MachineContext, ToolResult, Unit};
 use orrery_machines::{self as machines, LogFiles, MachineInfo};
@@ -86,7 +88,7 @@ impl Cluster {
                         let args: Vec<&str> = args[1..].iter().map(Str::as_str).collect();
                         let caller = Caller { host: from, cwd: &cwd, stdin: input.as_deref() };
                         let outcome = match name {
-                            "docker" => docker::run(&args),
+                            "docker" => docker::run(&args, &self.topology),
                             "kind" => self.run_kind(&args, caller),
                             "minikube" => self.run_minikube(&args, from),
                             _ => Err(alternatives::refusal(name, &args)),
@@ -314,6 +316,9 @@ impl Cluster {
             journal: &state.journal,
             removed_containers: &state.removed_containers,
             peers: &peers,
+            render_template: &|source, value| {
+                GoTemplate::parse(source).ok()?.strict(true).print(value).ok()
+            },
             nfs_server: &nfs_server,
             static_pod_dir: state.manifest_dir(),
             units: &state.units,

@@ -1,7 +1,7 @@
 //! `ssh`, `scp` and `ssh-copy-id`: the programs that reach one machine from another.
 
 use crate::Cluster;
-use crate::config::Style;
+use crate::config::{Machine, Style};
 use orrery_machines::ssh::{self, Invocation};
 use orrery_machines::tools::ToolResult;
 use orrery_sim::{Duration, HostId, Printout, wrap};
@@ -58,12 +58,10 @@ impl Cluster {
             ToolResult { unknown_machine: Some(name.into()), ..ToolResult::failed(255, text) }
         })?;
         // The workstation forwards some of its ports to the machines, as Vagrant does.
-        let is_forwarded = |it: &HostId| {
-            let port = self.config.machine(*it).map(|it| it.ssh_port).filter(|it| *it > 0);
-            port.is_some() && port == invocation.other_port.and_then(|it| it.parse().ok())
-        };
         let is_workstation = host == from && from == self.topology.user_host();
-        let forwarded = self.topology.hosts().find(is_forwarded).filter(|_| is_workstation);
+        let port = invocation.other_port.and_then(|it| it.parse().ok()).filter(|_| is_workstation);
+        let mapped = port.and_then(|it| self.config.mapped_port(it));
+        let forwarded = mapped.filter(|it| it.1 == Machine::SSH_PORT).map(|it| it.0);
         let host = forwarded.unwrap_or(host);
         let refused = |reason: &str, duration: Duration| {
             let port = invocation.other_port.unwrap_or("22");

@@ -48,7 +48,21 @@ impl DataPlane<'_> {
                 self.sim.wake_terminal(self.sim.now, record);
                 continue;
             }
+            let mapped = || {
+                let (node, port) = self.config.mapped_port(intent.port()?)?;
+                Some((self.topology.ipv4(node)?, port))
+            };
             let result = match (ip, from) {
+                (_, Some(node)) if let NetRequest::Dns(argv) = &intent => {
+                    Some(self.run_dns_tool_on(node, argv, &mut trace))
+                }
+                (Some(ip), None)
+                    if ip.is_loopback()
+                        && let Some((ip, port)) = mapped() =>
+                {
+                    let source = self.view().workstation_source(ip);
+                    self.route_call(number, 0, &intent.at_port(port), ip, source, &mut trace)
+                }
                 (Some(ip), Some(node)) => {
                     let source = self.view().node_source(node);
                     self.route_call(number, 0, &intent, ip, source, &mut trace)

@@ -86,6 +86,19 @@ impl DataPlane<'_> {
             .or_else(|| dns::wildcard_address(name))
     }
 
+    /// Runs one of BIND's tools on a machine, with the resolver of its `/etc/resolv.conf`.
+    pub(super) fn run_dns_tool_on(
+        &mut self,
+        node: HostId,
+        argv: &[Str],
+        trace: &mut CallTrace,
+    ) -> NetResult {
+        let text = self.terminal.host(node).and_then(|it| it.files.get("/etc/resolv.conf"));
+        let resolver = Resolver::parse(text.map_or("", Str::as_str)).into();
+        let source = PacketSource { resolver, ..self.view().node_source(node) };
+        self.run_dns_tool(argv, "", &source, trace)
+    }
+
     pub(super) fn run_dns_tool(
         &mut self,
         argv: &[Str],

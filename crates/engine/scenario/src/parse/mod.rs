@@ -487,9 +487,14 @@ fn stray_character(line: &str) -> Option<String> {
     if !line.starts_with("$ ") && line.trim_end().contains('\r') {
         return Some("the line ends are CR; save the file with LF or CRLF".to_owned());
     }
-    let (before, after) = line.split_once('$').filter(|(before, _)| before.trim().is_empty())?;
+    let (before, after) = line.split_once('$')?;
+    let margin = match before.trim() {
+        "" => before,
+        "goal" | "until" | "ask" | "keep" | "always" | "also" | "wrong" | "then" => "",
+        _ => return None,
+    };
     let space =
-        before.chars().chain(after.chars().next()).find(|c| c.is_whitespace() && *c != ' ')?;
+        margin.chars().chain(after.chars().next()).find(|c| c.is_whitespace() && *c != ' ')?;
     let name = if space == '\u{a0}' { "a no-break space" } else { "a special space" };
     let code = u32::from(space);
     Some(format!(

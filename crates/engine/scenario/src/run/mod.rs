@@ -300,6 +300,14 @@ impl ScriptRunner {
             }
             RunState::Running(started, number) => self.run_command(started, number, events_max),
             RunState::RunningBeside(until, run) => self.run_beside(until, run, events_max),
+            // A lesson's checks were written for its own cluster.
+            RunState::Finishing(_, number)
+                if self.lesson_steps.is_empty()
+                    && let Some(session) = self.session.on_wanted_cluster() =>
+            {
+                self.session = session;
+                self.state = RunState::Running(self.session.cluster().now(), number);
+            }
             RunState::Finishing(until, number) => {
                 if self.advance_to(until, events_max) {
                     let screen = self.session.cluster().terminal().screen();

@@ -18,10 +18,6 @@ pub(super) fn range(token: Token<'_>, config: &Config) -> Result<Cidr, ScriptErr
     range.ok_or_else(|| token.error("expected a range such as 10.244.0.0/16, from /12 to /24"))
 }
 
-fn overlap(one: Cidr, other: Cidr) -> bool {
-    one.contains(other.address()) || other.contains(one.address())
-}
-
 impl Setup {
     /// Parses a machine's address, which no other may have.
     pub(super) fn address(&self, token: Token<'_>) -> Result<Str, ScriptError> {
@@ -44,7 +40,7 @@ impl Setup {
         if is_usual && machines.clone().all(|it| it.ip.is_empty()) {
             return None;
         }
-        if overlap(pod_range, service_range) {
+        if pod_range.overlaps(service_range) {
             return Some(format!("the pods' {pod_range} overlaps the Services' {service_range}"));
         }
         let nodes = self.config.workers.len() + usize::from(self.config.masters);

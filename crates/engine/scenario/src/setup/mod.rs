@@ -381,7 +381,14 @@ impl Setup {
             } else if let Some(ip) = token.strip_prefix("ip=") {
                 machine.ip = self.address(ip)?;
             } else if let Some(port) = token.strip_prefix("ssh-port=") {
-                machine.ssh_port = port.number()?;
+                machine.ports.push((port.number()?, Machine::SSH_PORT));
+            } else if let Some(ports) = token.strip_prefix("port=") {
+                let parsed = ports.text.split_once(':').and_then(|(workstation, own)| {
+                    Some((workstation.parse().ok()?, own.parse().ok()?))
+                });
+                machine
+                    .ports
+                    .push(parsed.ok_or_else(|| ports.error("expected two ports: 8080:80"))?);
             } else {
                 machine_option(&mut machine, token)?;
             }

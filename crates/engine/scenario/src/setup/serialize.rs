@@ -126,8 +126,11 @@ fn machine_options(machine: &Machine, default: &Machine) -> String {
     if machine.ip != default.ip {
         out += &format!(" ip={}", escape::escape_token(&machine.ip));
     }
-    if machine.ssh_port > 0 {
-        out += &format!(" ssh-port={}", machine.ssh_port);
+    for (workstation, own) in &machine.ports {
+        out += &match *own {
+            Machine::SSH_PORT => format!(" ssh-port={workstation}"),
+            _ => format!(" port={workstation}:{own}"),
+        };
     }
     if machine.cpu != default.cpu {
         out += &format!(" cpu={}", escape::escape_token(&machine.cpu));

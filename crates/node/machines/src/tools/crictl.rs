@@ -42,7 +42,9 @@ pub(super) fn crictl(args: &[&str], ctx: &MachineContext<'_>) -> Result<ToolResu
         Some(_) => return Err(ToolResult::not_simulated(&format!("crictl {typed}"))),
     };
     let args = parse(&format!("crictl {command}"), rest)?;
-    if let Some(format) = args.value("o").filter(|it| !matches!(*it, "json" | "yaml")) {
+    if let Some(format) =
+        args.value("o").filter(|it| !matches!(*it, "json" | "yaml" | "go-template"))
+    {
         return Err(ToolResult::not_simulated(&format!("crictl {command}: -o {format}")));
     }
     let engine = ctx.info.runtime;
@@ -59,7 +61,7 @@ pub(super) fn crictl(args: &[&str], ctx: &MachineContext<'_>) -> Result<ToolResu
     let Some(kubelet) = ctx.kubelet else { return Ok(ToolResult::default()) };
     Ok(match command {
         "ps" => ps(&args, kubelet, ctx),
-        "info" => print(&args, &[info(ctx)]),
+        "info" => print(&args, &[info(ctx)], ctx),
         "pods" => pods(&args, kubelet, ctx.now),
         "images" => images(&args, kubelet),
         "logs" => logs(&args, kubelet, ctx)?,
@@ -78,7 +80,7 @@ pub(super) fn crictl(args: &[&str], ctx: &MachineContext<'_>) -> Result<ToolResu
             },
             Err(error) => error_result(&format!("pulling image: {error}"), ctx.now),
         },
-        "inspecti" => crictl_extra::inspect_image(&args, kubelet, ctx.now),
+        "inspecti" => crictl_extra::inspect_image(&args, kubelet, ctx),
         "inspectp" => crictl_extra::sandbox(&args, kubelet, ctx),
         "rm" => crictl_extra::remove(&args, kubelet, ctx)?,
         "rmi" => crictl_extra::remove_images(&args, kubelet, ctx.now)?,
@@ -87,12 +89,18 @@ pub(super) fn crictl(args: &[&str], ctx: &MachineContext<'_>) -> Result<ToolResu
 }
 
 /// Prints objects in the format of `--output`.
-pub(super) fn print(args: &Args<'_>, objects: &[Value]) -> ToolResult {
+pub(super) fn print(args: &Args<'_>, objects: &[Value], ctx: &MachineContext<'_>) -> ToolResult {
+    let template = args.value("template").unwrap_or_default();
     let text = |it: &Value| match args.value("o") {
-        Some("yaml") => manifest::to_yaml(it),
-        _ => it.to_json_pretty_from(&[]) + "\n",
+        Some("yaml") => Some(manifest::to_yaml(it)),
+        Some("go-template") => Some((ctx.render_template)(template, it)? + "\n"),
+        _ => Some(it.to_json_pretty_from(&[]) + "\n"),
     };
-    ToolResult::stdout(objects.iter().map(text).collect::<String>())
+    match objects.iter().map(text).collect::<Option<String>>() {
+        Some(text) => ToolResult::stdout(text),
+        // The real crictl has more fields and more functions, so the template may be right.
+        None => ToolResult::not_simulated("crictl: a field or a function of this --template"),
+    }
 }
 
 /// Returns the containers whose ID starts with `id`, except the removed ones.
@@ -391,7 +399,8 @@ fn inspect(
     ctx: &MachineContext<'_>,
 ) -> Result<ToolResult, ToolResult> {
     let found = named(args, kubelet, ctx)?;
-    Ok(print(args, &found.iter().map(|(record, run)| status(record, run)).collect::<Vec<_>>()))
+    let objects: Vec<Value> = found.iter().map(|(record, run)| status(record, run)).collect();
+    Ok(print(args, &objects, ctx))
 }
 
 /// Returns the simulated subset of the `crictl inspect` output for a container.

@@ -49,16 +49,20 @@ pub(super) fn sandbox(args: &Args<'_>, kubelet: &Kubelet, ctx: &MachineContext<'
         ]);
         objects.push(Value::map([("status", status)]));
     }
-    print(args, &objects)
+    print(args, &objects, ctx)
 }
 
 /// Runs `crictl inspecti IMAGE...`.
-pub(super) fn inspect_image(args: &Args<'_>, kubelet: &Kubelet, now: Time) -> ToolResult {
+pub(super) fn inspect_image(
+    args: &Args<'_>,
+    kubelet: &Kubelet,
+    ctx: &MachineContext<'_>,
+) -> ToolResult {
     let all = kubelet.runtime().images.list();
     let mut objects = Vec::new();
     for &wanted in &args.operands {
         let Some(found) = all.iter().find(|it| is_called(it, wanted)) else {
-            return error_result(&format!("no such image {} present", quote(wanted)), now);
+            return error_result(&format!("no such image {} present", quote(wanted)), ctx.now);
         };
         let id = found.names.first().map(|id| digest(id)).unwrap_or_default();
         let names = |is_digest: bool| {
@@ -75,7 +79,7 @@ pub(super) fn inspect_image(args: &Args<'_>, kubelet: &Kubelet, now: Time) -> To
         ]);
         objects.push(Value::map([("status", status)]));
     }
-    print(args, &objects)
+    print(args, &objects, ctx)
 }
 
 /// Runs `crictl stats [ID]`. Departure: CPU usage is the mean since the container started, and the

@@ -90,6 +90,8 @@ pub struct MachineContext<'a> {
     pub removed_containers: &'a [String],
     /// A lookup of the address and the pod prefix of every other node.
     pub peers: &'a dyn Fn() -> Vec<(std::net::Ipv4Addr, [u8; 3])>,
+    /// Go's text/template, which the clients own. Yields `None` for any error.
+    pub render_template: &'a dyn Fn(&str, &orrery_api::Value) -> Option<String>,
     /// A lookup of the NFS server of a machine, by name or address. Yields `None` if none answers.
     pub nfs_server: &'a dyn Fn(&str) -> Option<crate::nfs::Server>,
     /// The unit files as systemd last loaded them.

@@ -196,6 +196,18 @@ impl NetRequest {
         }
     }
 
+    /// Returns the request as it arrives after a mapping has changed its port.
+    #[must_use]
+    pub fn at_port(&self, port: u16) -> Self {
+        let mut request = self.clone();
+        match &mut request {
+            Self::Http(fetch) => Arc::make_mut(fetch).port = port,
+            Self::Reach(reach) => Arc::make_mut(reach).port = Some(port),
+            _ => {}
+        }
+        request
+    }
+
     /// Returns the request that carries the program's data to `ip`; `None` if it sends none.
     pub fn fetch(&self, ip: Ipv4Addr) -> Option<Arc<Fetch>> {
         match self {

@@ -29,7 +29,7 @@ pub(crate) mod tar;
 mod test;
 mod time;
 
-use super::files::{Entry, FileKind, FsError, absolute_path, read_link, walk};
+use super::files::{Entry, FileKind, FsError, absolute_path, entry_named, read_link, walk};
 use super::getopt::Args;
 use super::shell::state::Shell;
 use super::{BYTES_MAX, Flavour, Stream, World};
@@ -256,7 +256,7 @@ impl<'a> Call<'a> {
     /// Returns the entry of a file. Unless it `follows` symlinks, that may be a symlink.
     pub(crate) fn entry(&self, name: &str, follows: bool) -> Result<Entry, FsError> {
         let path = self.path(name);
-        let found = self.world.entry(&path);
+        let found = entry_named(self.world, &self.shell.cwd, name);
         let Some(target) = (!follows).then(|| read_link(self.world, &path)).flatten() else {
             return found;
         };
@@ -287,7 +287,7 @@ impl<'a> Call<'a> {
 
     /// Returns the entry of a file that the user may read.
     fn readable(&self, name: &str) -> Result<crate::files::Entry, FsError> {
-        let entry = self.world.entry(&self.path(name))?;
+        let entry = entry_named(self.world, &self.shell.cwd, name)?;
         let env = self.world.process_env();
         let is_allowed = entry.allows((env.uid, env.gid), &env.groups, 4);
         is_allowed.then_some(entry).ok_or(FsError::PermissionDenied)

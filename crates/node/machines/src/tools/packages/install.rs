@@ -14,7 +14,8 @@ const HELD_ERROR: &str =
 const DOWNGRADE_ERROR: &str =
     "E: Packages were downgraded and -y was used without --allow-downgrades.\n";
 /// Packages and what they depend on.
-const DEPENDENCIES: [(&str, &str); 7] = [
+const DEPENDENCIES: [(&str, &str); 8] = [
+    ("dnsutils", "bind9-dnsutils"),
     ("docker-ce", "containerd.io"),
     ("docker.io", "containerd"),
     ("kubeadm", "cri-tools"),

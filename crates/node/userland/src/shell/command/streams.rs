@@ -3,7 +3,7 @@
 //! Models the redirections of POSIX sh (2.7).
 
 use crate::device::Device;
-use crate::files::{FileKind, FsError, absolute_path};
+use crate::files::{FileKind, FsError, absolute_path, entry_named};
 use crate::machine::Sink;
 use crate::process::{Kernel, Process};
 use crate::shell::ast::Dialect;
@@ -124,13 +124,12 @@ impl Process {
         if let Some(id) = self.open_device(name, kernel) {
             return Ok(Some(id));
         }
-        let path = absolute_path(&self.shell.cwd, name);
         let text = match self.shell.read_fd_file(name) {
             Some(text) => Ok(text.clone()),
             None if name.starts_with("/dev/fd/") => {
                 return Err(declined!("{name}: reading from a file descriptor is not simulated"));
             }
-            None => kernel.world.entry(&path).and_then(|entry| entry.kind.read()),
+            None => entry_named(kernel.world, &self.shell.cwd, name).and_then(|it| it.kind.read()),
         };
         let text = text.map_err(|error| match (self.shell.dialect, error) {
             (Dialect::Ash, FsError::NotFound) => format!("can't open {name}: no such file").into(),
