@@ -24,7 +24,7 @@ const TIMEOUT: Duration = Duration::from_secs(60);
 #[component]
 pub fn DownloadDialog(request: DownloadRequest) -> impl IntoView {
     let cx: Context = context();
-    let DownloadRequest { url, source, host, is_confirmed, bytes_max } = request;
+    let DownloadRequest { url, source, host, is_confirmed, is_for_script, bytes_max } = request;
     let constructor: Function = get(&window(), "AbortController").unchecked_into();
     let controller = Reflect::construct(&constructor, &Array::new()).unwrap_or_default();
     let state = StoredValue::new_local((url, source.clone(), controller));
@@ -56,6 +56,7 @@ pub fn DownloadDialog(request: DownloadRequest) -> impl IntoView {
     view! {
         <Modal title=Signal::derive(title) on_close=move |()| cancel()>
             <div class="download">
+                <p hidden=!is_for_script>{t(&manifests::DOWNLOAD_FOR_SCRIPT)}</p>
                 <p>{t(&manifests::DOWNLOAD_FROM)}</p>
                 <p class="download__host">{host}</p>
                 <p class="dialog__command">{source}</p>

@@ -258,6 +258,7 @@ fn mistakes_get_no_remedy() {
 fn what_cannot_run_exits_with_2() {
     let files = [
         ("prose.md", "# Only words\n"),
+        ("long.md", &"words ".repeat(200_000)),
         ("skipped.md", &block("skip", "ls")),
         ("mark.md", &block("fail", "ls")),
         ("setup.md", &(block("", "ls") + &block("setup", "wait soon"))),
@@ -266,6 +267,7 @@ fn what_cannot_run_exits_with_2() {
     ];
     let dir = dir_with("errors", &files);
     expect(&dir, "absent.md prose.md", 2, &["absent.md: ", "prose.md: the file has no block"]);
+    expect(&dir, "long.md", 2, &["long.md: a page can have at most 1 MiB"]);
     expect(&dir, "skipped.md", 2, &["skipped.md: the file has no block"]);
     expect(&dir, "mark.md", 2, &["mark.md:3: unknown mark \"fail\""]);
     expect(&dir, "--setup good.case setup.md", 2, &["setup.md:7: "]);
@@ -292,7 +294,7 @@ fn a_lab_says_why_it_is_not_whole() {
         ("true", "Create it. `kubectl get ns`{{exec}}", check, "lab: needs the reader"),
         ("true", solution, "python3 check.py; exit 0", "lab: not simulated; 0 of 1"),
         ("true", solution, "kubectl get namespace other", "lab: failed"),
-        (pod, solution, serving, "the check ended with exit code 4"),
+        (pod, solution, serving, "Not yet. The check says:"),
         ("exit 3", solution, check, "A set-up script ended with exit code 3."),
     ] {
         let setup = format!("{setup}\ntouch /tmp/ready");

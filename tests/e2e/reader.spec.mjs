@@ -6,6 +6,7 @@ import { readFile } from "node:fs/promises";
 import { toCommonMark } from "../../web/reader/dialects.js";
 import { languageOf, parse } from "../../web/manual/markdown.js";
 import { assertAccessible } from "./lib/accessibility.mjs";
+import { openFiles, savedFile } from "./lib/files.mjs";
 import { REPOSITORY, standIn } from "./lib/github.mjs";
 import { sizes } from "./lib/playground.mjs";
 import { button, paste, press, printed, run as type } from "./lib/screen.mjs";
@@ -73,7 +74,7 @@ test("a repository's link reads its files, repairs a typo, and keeps its cluster
     await see(page, `#tutorial=${REPOSITORY}/blob/HEAD/two/README.md)`);
   }));
 
-test("a lab of a list waits for a refused file, checks the live cluster, and resumes without GitHub", () => {
+test("a lab of a list waits for a refused file, checks the live cluster, is graded, and resumes without GitHub", () => {
   const statuses = { "check.sh": 429 };
   const failedLoads = [/course\/index\.json/, /course\/tea\//];
   return visit(`${REPOSITORY}/tree/main/course`, { statuses, failedLoads }, async (page) => {
@@ -95,10 +96,16 @@ test("a lab of a list waits for a refused file, checks the live cluster, and res
     await press(page, "Check again");
     await see(page, "1/1 checks have passed");
     await assertAccessible(page);
+    await press(page, "Hand in to your teacher");
+    await page.getByLabel("Your name").fill("Ada");
+    const handIn = await savedFile(page, () => press(page, "Save as file"));
+    await page.keyboard.press("Escape");
 
     for (const name of ["index.json", "step.md", "check.sh"]) statuses[name] = 429;
     await page.reload();
     await see(page, "The check has passed.");
+    await openFiles(page, { "ada.orrery": handIn.text });
+    await see(page.getByRole("row", { name: "Ada" }), "Solved");
   });
 });
 

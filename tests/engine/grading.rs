@@ -45,6 +45,22 @@ fn the_manuals_class_is_graded_into_its_table_and_a_csv() {
 }
 
 #[test]
+fn a_lab_s_folder_grades_a_hand_in_with_its_own_checks() {
+    let lab = scratch("graded-lab");
+    let index = r#"{"title": "Tea", "details": {"steps": [{"text": "a.md", "verify": "a.sh"}]}}"#;
+    fs::write(lab.join("index.json"), index).unwrap();
+    fs::write(lab.join("a.md"), "Repair the pod.").unwrap();
+    for (check, cell) in [
+        ("kubectl wait --for=condition=Ready pod/tea --timeout=1s", " Solved "),
+        ("kubectl get pod coffee", " Not solved "),
+    ] {
+        fs::write(lab.join("a.sh"), check).unwrap();
+        let (code, table) = grade(&samples(), &[lab.to_str().unwrap(), "lab.orrery"]);
+        assert!(code == 0 && table.contains(cell), "{table}");
+    }
+}
+
+#[test]
 fn a_merged_lesson_grades_its_hand_ins() {
     let (code, table) = grade(&samples(), &["namespaces", "namespaces.orrery"]);
     let row = table.lines().nth(1).unwrap_or_default();

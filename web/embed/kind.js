@@ -10,6 +10,7 @@ const QUOTING_LANGUAGE = /^(output|case|diff|md|markdown)$/;
 const DATA_LANGUAGE = /^(ya?ml|json|properties|ini|toml|env|conf)$/;
 const CLIENT_PROMPT = /^([\w.-]+:\d+(\[\d+\])?>|mysql>|MariaDB \[\S+\]>|\w+=#) +\S/;
 const STARTS_SCRIPT = /^(\w+=|for \w+ in )/;
+const SUBSTITUTION = /^\w+="?(\$\(|`)/;
 const NAMES_OUTPUT = /[Oo]utput|[Rr]esult|prints|출력|결과/;
 const ANNOUNCEMENT_MAX = 50;
 const PROMPT = RegExp(
@@ -85,6 +86,7 @@ function hasCommands(lead, language, text) {
   return (
     (COMMAND.test(first) && (first.includes(" ") || !NAMES_OUTPUT.test(lead))) ||
     CLIENT_PROMPT.test(first) ||
+    SUBSTITUTION.test(first) ||
     (isShell && COMMAND_LIKE.test(first) && !OUTPUT.test(first) && !isAnnounced) ||
     (first.startsWith("for ") && text.includes("kubectl ")) ||
     text.split("\n").some(isTyped)

@@ -4,7 +4,7 @@
 export const PANEL_CSS = `
 :host { all: initial; display: flow-root; color: inherit; }
 :host { margin: 0 0 20px !important; contain: inline-size; scroll-margin: 16px; }
-[hidden], p:empty, pre:empty { display: none !important; }
+[hidden], p:empty, pre:empty, table:empty { display: none !important; }
 *{ box-sizing: border-box; }
 .card {
   --surface: #fff; --sunken: #f0f2f6; --line: #c3cad9; --ink: #384258;
@@ -24,7 +24,7 @@ export const PANEL_CSS = `
 .slide pre { flex: 0 .1 auto; }
 .current { box-shadow: 0 0 0 2px var(--accent); }
 .code { height: var(--height); }
-p, pre, textarea {
+p, pre, textarea, table {
   flex: none; margin: 0; padding: .5em 1em; border: 0;
   background: var(--surface); color: var(--ink); pointer-events: auto;
 }
@@ -50,6 +50,15 @@ mark { border-radius: 3px; background: #7f9dff44; color: inherit; }
 b { min-width: 1.7em; border: 1px solid var(--line); border-radius: 1em; text-align: center; }
 .name { flex: 1 1 0; overflow: hidden; text-overflow: ellipsis; white-space: nowrap; }
 .notes { white-space: pre-wrap; word-break: keep-all; }
+table { padding-top: 0; border-spacing: 0; font: inherit; }
+td { padding: .1em 1em .1em 0; vertical-align: baseline; word-break: keep-all; }
+td:nth-child(2) { font-family: ui-monospace, Menlo, Consolas, monospace; white-space: pre-wrap; overflow-wrap: anywhere; }
+td:first-child { width: 2.5em; }
+td:last-child { width: 40%; padding-right: 0; }
+del, ins { padding: 0 .25em; border-radius: 3px; background: color-mix(in srgb, currentColor 14%, transparent); }
+del { color: var(--bad); }
+ins { color: var(--ok); text-decoration: none; }
+del + ins { margin-left: .4em; }
 .done { color: var(--ok); }
 .done::before { content: "✓ " / ""; }
 .failed { color: var(--bad); }

@@ -2,6 +2,7 @@
 // Invariant: all of it is in a shadow tree, so the host's text and styles stay as they are.
 
 import { styleSheet } from "./additions.js";
+import { renderChanges } from "./changes.js";
 import { SLIDE, roomOnSlide, themeAround } from "./host.js";
 import { kindOf } from "./kind.js";
 import { PANEL_CSS } from "./panel-style.js";
@@ -66,6 +67,7 @@ export class Panel {
   #input = addChild(this.#label, "input");
   #announcements = addChild(this.#card, "div");
   #notes = addChild(this.#announcements, "p", "notes");
+  #changes = addChild(this.#card, "table");
   #choices = addChild(this.#card, "p");
   #shownOutput = "";
   #hadOutput = false;
@@ -190,6 +192,7 @@ export class Panel {
     this.#renderOutput(view);
     this.#renderInput(shown?.prompt);
     setText(this.#notes, this.error || shown?.notes.join("\n"));
+    renderChanges(this.#changes, shown?.changes ?? []);
     this.#renderChoices((isLive && view?.choices) || []);
     this.#choices.className = shown?.state === "asking" ? "question" : "";
     if (focused && !this.#shadow.activeElement?.clientHeight) this.focus();

@@ -11,6 +11,7 @@
  * @property {string[]} choices
  * @property {string} prompt
  * @property {string[]} pods
+ * @property {import("./changes.js").ChangedLine[]} [changes]
  * @property {boolean} [hasTrace]
  * @property {string} [place] Where the block would run.
  * @property {string[]} [hosts]

@@ -30,6 +30,8 @@ import { addButton } from "./widgets.js";
  * @property {Notice | null} setup
  * @property {boolean} maySkip
  * @property {Notice | null} check
+ * @property {Bilingual} handIn The label of the button that hands it in, or whose hand-in it is.
+ * @property {string | null} grader Its checks, for the table of grades. A hand-in has none.
  */
 
 const PLACEHOLDER = /\ue000(\d+)\ue001/;
@@ -74,12 +76,13 @@ export function placeBlocks(article, sources) {
  */
 function addNotice(box, { sentence, diagnosis, output }, isFolded) {
   addChild(box, "strong").textContent = inLanguage(sentence);
+  if (output.trim()) {
+    const parent = isFolded ? addChild(box, "details") : box;
+    if (isFolded) addChild(parent, "summary").textContent = say("output");
+    const pre = Object.assign(addChild(parent, "pre"), { textContent: output.trim(), tabIndex: 0 });
+    pre.scrollTop = pre.scrollHeight;
+  }
   if (diagnosis) addChild(box, "p").textContent = inLanguage(diagnosis);
-  if (!output.trim()) return;
-  const parent = isFolded ? addChild(box, "details") : box;
-  if (isFolded) addChild(parent, "summary").textContent = say("output");
-  const pre = Object.assign(addChild(parent, "pre"), { textContent: output.trim(), tabIndex: 0 });
-  pre.scrollTop = pre.scrollHeight;
 }
 
 export class LabFrame {
@@ -95,6 +98,7 @@ export class LabFrame {
   foot = Object.assign(document.createElement("div"), { className: "lab__foot" });
   #sign = addChild(this.foot, "span", "lab__sign");
   #status = addChild(this.foot, "div", "lab__status");
+  #handIn = addChild(this.foot, "button", "button");
   #next = addChild(this.foot, "button");
   #check = addChild(this.foot, "button");
   #send;
@@ -107,6 +111,7 @@ export class LabFrame {
     this.#sign.ariaHidden = "true";
     this.#heading.tabIndex = -1;
     this.#check.onclick = () => send({ action: "check" });
+    this.#handIn.onclick = () => send({ action: "handIn" });
   }
 
   focus() {
@@ -125,7 +130,8 @@ export class LabFrame {
     addChild(this.#heading, "span", "lab__badge").textContent =
       part.kind === "step" ? say("step", `${shown}/${steps.length}`) : say(part.kind);
     this.#heading.append(" ", part.title || (part.kind === "intro" ? lab.title : ""));
-    setText(this.#notes, shown === 0 ? lab.notes.map(inLanguage).join("\n") : "");
+    const notes = [...(lab.grader ? [] : [lab.handIn]), ...(shown === 0 ? lab.notes : [])];
+    setText(this.#notes, notes.map(inLanguage).join("\n"));
     this.#setup.replaceChildren();
     if (lab.setup) addNotice(this.#setup, lab.setup, true);
     if (lab.maySkip) addButton(this.#setup, say("skipSetup"), () => this.#send({ action: "skip" }));
@@ -152,7 +158,7 @@ export class LabFrame {
   }
 
   /** @param {Lab} lab */
-  #drawFoot({ parts, shown, activity, check }) {
+  #drawFoot({ parts, shown, activity, check, handIn, grader }) {
     const { state } = parts[shown];
     const isLast = shown === parts.length - 1;
     const checked = parts.filter((part) => part.state !== "none");
@@ -165,6 +171,8 @@ export class LabFrame {
     if (isLast && !activity && checked.length > 0) {
       addChild(this.#status, "p").textContent = say("checks", `${passed.length}/${checked.length}`);
     }
+    setText(this.#handIn, inLanguage(handIn));
+    this.#handIn.hidden = !isLast || checked.length === 0 || !grader;
     const isDue = state !== "none" && state !== "passed";
     setText(this.#check, say(check ? "checkAgain" : "check"));
     this.#check.className = isDue ? "button button--primary" : "button";

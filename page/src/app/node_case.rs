@@ -93,7 +93,7 @@ pub(super) fn all(cx: AppContext, name: &SmolStr, pods: Memo<Vec<PodId>>) -> Any
             <span class="app-node__port">{move || ports.get()}</span>
             {rate(cx, name.get_value())}
         </p>
-        {move || metered().map(|worker| meters(cx.to(), worker))}
+        {move || metered().map(|_| meters(cx.to(), name.get_value()))}
     }
     .into_any()
 }

@@ -1,18 +1,21 @@
 //! A node's reserved CPU and memory, by owner.
 
 use leptos::prelude::*;
+use smol_str::SmolStr;
 
 use super::MapContext;
+use super::scene::worker;
 use crate::context::context;
 use crate::derived::memo;
 use orrery_i18n::cluster;
 use orrery_view::focus::Part;
-use orrery_view::node::{Bar, WorkerView, bytes_of, cores_of};
+use orrery_view::node::{Bar, bytes_of, cores_of};
 
-pub fn meters(cx: MapContext, worker: ArcRwSignal<WorkerView>) -> AnyView {
-    let worker = Signal::<WorkerView>::from(worker);
-    let cpu = memo(move || worker.with(|it| it.cpu.clone()));
-    let memory = memo(move || worker.with(|it| it.memory.clone()));
+pub fn meters(cx: MapContext, name: SmolStr) -> AnyView {
+    let name = StoredValue::new(name);
+    let machine = move || worker(cx.store, &name.get_value());
+    let cpu = memo(move || machine().map_or_default(|it| it.cpu));
+    let memory = memo(move || machine().map_or_default(|it| it.memory));
     let is_cited = move || cx.store.focus.with(|it| it.highlights(Part::Meters));
     view! {
         <div class="bars" class:cited=is_cited>

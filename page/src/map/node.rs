@@ -5,7 +5,7 @@ use smol_str::SmolStr;
 
 use super::MapContext;
 use super::part::{Label, disc, focus_part, is_bystander, is_lit, words};
-use super::scene::{Scene, changed, is_acting, is_selected, pods_on, tab_stop};
+use super::scene::{Scene, changed, is_acting, is_selected, pods_on, tab_stop, worker};
 use super::wire::{line, wire};
 use super::{floor, meters};
 use crate::actions::open_context_menu;
@@ -144,8 +144,9 @@ pub(super) fn node(cx: MapContext, scene: Scene, name: SmolStr) -> AnyView {
     let listed = name.clone();
     let pods = memo(move || pods_on(store, &listed));
     let host = Host::new(cx, name.clone(), pods);
-    let cell = move || store.workers.cell(&host.name.get_value());
-    let components = memo(move || cell()?.with(|it| it.components.clone()));
+    let machine = move || worker(store, &host.name.get_value());
+    let components = memo(move || machine()?.components);
+    let has_meters = memo(move || scene.has_meters.get() && machine().is_some());
     let parts = memo(move || {
         let is_shown = |part: &Part| store.focus.with(|it| it.shows(focus_part(*part)));
         let all = Part::WORKER.into_iter().filter(|_| components.with(Option::is_some));
@@ -189,7 +190,7 @@ pub(super) fn node(cx: MapContext, scene: Scene, name: SmolStr) -> AnyView {
                 {host.notes()}
             </div>
             {super::zones::frame(cx, scene, name.clone())}
-            {move || cell().filter(|_| scene.has_meters.get()).map(|it| meters::meters(cx, it))}
+            {move || has_meters.get().then(|| meters::meters(cx, host.name.get_value()))}
         </div>
     }
     .into_any()

@@ -13,7 +13,7 @@ use orrery_view::map::floor::Detail;
 use orrery_view::map::seats::Demand;
 use orrery_view::map::wire::Wire;
 use orrery_view::map::{Form, columns, masters};
-use orrery_view::node::MasterView;
+use orrery_view::node::{MasterView, WorkerView};
 use orrery_view::pod::{PodId, PodView};
 use orrery_view::pod_card::Needs;
 use orrery_view::subject::{Location, ObjectId, Subject};
@@ -133,6 +133,7 @@ fn steady_masters(store: ViewStore) -> Vec<MasterView> {
     let mut all: Vec<MasterView> = cells.map(|cell| cell.get()).collect();
     for master in &mut all {
         master.apiserver = master.apiserver.and(Some(0));
+        master.as_worker = None;
         if let Some(etcd) = &mut master.etcd {
             etcd.commit = 0;
         }
@@ -200,16 +201,24 @@ fn cards(store: ViewStore, nodes: &[SmolStr]) -> Detail {
 fn has_meters(store: ViewStore) -> bool {
     let is_refused =
         |id: &PodId| store.pods.cell(id).is_some_and(|it| it.with(|pod| !pod.message.is_empty()));
-    let mut workers = store.workers.keys().into_iter().filter_map(|it| store.workers.cell(&it));
+    let names = [store.workers.keys(), store.masters.keys()].concat();
+    let mut workers = names.iter().filter_map(|name| worker(store, name));
     let matters = store.pods_of(None).with(|ids| ids.iter().any(is_refused))
-        || workers
-            .any(|it| it.with(|it| it.cpu.percent().max(it.memory.percent())) >= NOTABLE_REQUESTS);
+        || workers.any(|it| it.cpu.percent().max(it.memory.percent()) >= NOTABLE_REQUESTS);
     store.focus.with(|it| it.asks_for(Part::Meters) || it.shows(Part::Meters) && matters)
 }
 
 fn messages(store: ViewStore) -> Vec<(Wire, Flight)> {
     let flights = store.flights.get().into_iter();
     flights.filter_map(|it| Some((Wire::between(&it.from, &it.to)?, it))).collect()
+}
+
+/// Returns a worker, or a master that is one too.
+pub(super) fn worker(store: ViewStore, name: &SmolStr) -> Option<WorkerView> {
+    match store.workers.cell(name) {
+        Some(cell) => Some(cell.get()),
+        None => store.masters.cell(name)?.with(|it| it.as_worker.as_deref().cloned()),
+    }
 }
 
 /// Returns the pods on a node, except a master's static pods, which are drawn as its components.

@@ -71,7 +71,8 @@ pub fn open_grades(cx: TeachingContext, mut files: Vec<(SmolStr, String)>) {
     grade(cx);
 }
 
-/// Returns the teacher's lessons that the page has open: in the editor, and in the player.
+/// Returns the teacher's lessons that the page has open: in the editor, in the player, and as a
+/// lab.
 fn lessons_at_hand(cx: TeachingContext) -> Vec<OwnLesson> {
     let player = cx.store.interactive.get_untracked();
     let is_hand_in = player.as_ref().is_some_and(|it| !it.learner.is_empty());
@@ -83,7 +84,13 @@ fn lessons_at_hand(cx: TeachingContext) -> Vec<OwnLesson> {
     });
     let mut files = cx.editor.files.all();
     files.retain(|(_, text)| !cx.teaching.opened.with_value(|it| it.contains(text.as_str())));
-    lessons_among(&files).into_iter().chain(played).collect()
+    lessons_among(&files).into_iter().chain(played).chain(open_lab(cx)).collect()
+}
+
+fn open_lab(cx: TeachingContext) -> Option<OwnLesson> {
+    let lab = js_sys::JSON::parse(&cx.store.tutorial.lab.get_untracked()?).ok()?;
+    let text = |name: &str| crate::dom::get(&lab, name).as_string();
+    Some(OwnLesson { file: text("title")?.into(), script: text("grader")? })
 }
 
 /// Grades the hand-ins that have no row yet.

@@ -186,7 +186,7 @@ fn cell(cx: TeachingContext, grade: &Grade, lang: Lang) -> AnyView {
         TaskState::NotReached => return view! { <td>{text}</td> }.into_any(),
         TaskState::Solved => "teaching__grade teaching__grade--solved",
         TaskState::Unsolved if grade.percent > 0 => "teaching__grade teaching__grade--partly",
-        TaskState::Unsolved | TaskState::Shown => "teaching__grade",
+        TaskState::Unsolved | TaskState::Shown | TaskState::Undecided => "teaching__grade",
     };
     let attempt = grade.attempt.clone();
     let open = move |_| open_attempt(cx, attempt.clone());

@@ -14,7 +14,7 @@ use crate::dom::{self, object};
 use crate::embed::api::emit;
 use orrery_i18n::Lang;
 use orrery_view::Bilingual;
-use orrery_view::tutorial::{Blank, BlockState, BlockView};
+use orrery_view::tutorial::{Blank, BlockState, BlockView, ChangedLine};
 
 /// The interval at which a session is saved while it plays.
 const SAVE_INTERVAL_MS: u64 = 3000;
@@ -122,7 +122,16 @@ fn block_event(block: &BlockView, lang: Lang) -> JsValue {
             ("candidates", list(&it.candidates)),
         ])
     };
+    let change = |it: &ChangedLine| {
+        object(&[
+            ("number", it.number.into()),
+            ("old", it.old.as_str().into()),
+            ("new", it.new.as_str().into()),
+            ("reason", lang.pick(&it.reason).into()),
+        ])
+    };
     object(&[
+        ("changes", block.changes.iter().map(change).collect::<Array>().into()),
         ("place", lang.pick(&block.place).into()),
         ("hosts", list(&block.hosts)),
         ("host", block.host.as_deref().into()),

@@ -10,6 +10,7 @@ use super::{LAYOUTS, Tutorial, blocks};
 use crate::close_up::end_zoom;
 use crate::dom::get;
 use crate::embed::api::{number, text};
+use crate::page::Dialog;
 use orrery_ui_model::intent::Intent;
 use orrery_view::focus::Part;
 use orrery_view::tutorial::{
@@ -41,6 +42,10 @@ impl Tutorial {
                 let cx = self.cx();
                 cx.editor.files.open(field(request, "name")?.into(), field(request, "text")?);
                 cx.layout.wants_editor.set(true);
+                return Ok(());
+            }
+            "handIn" => {
+                self.cx().dialog.set(Some(Dialog::HandIn));
                 return Ok(());
             }
             "name" => {

@@ -11,9 +11,10 @@ use orrery::view::library::{SCRIPT, built_in};
 use orrery_i18n::{Lang, teaching as texts};
 use orrery_player::{Grader, describe};
 use orrery_protocol::teaching::frozen_copies;
+use orrery_tutorial::runner::LabGrader;
 use orrery_ui_model::grades;
 use orrery_view::grading::{
-    GradeRow, GradedLesson, Submission, clean_name, has_link, legacy_encodings,
+    GradeError, GradeRow, GradedLesson, HandIn, Submission, clean_name, has_link, legacy_encodings,
 };
 use orrery_view::library::current_name;
 use orrery_view::order::natural;
@@ -22,6 +23,7 @@ use unicode_width::UnicodeWidthStr;
 use crate::CommandResult;
 use crate::script_file::ScriptFile;
 use crate::threads::{cores, in_parallel};
+use crate::tutorial::lab;
 
 /// The earlier versions of the course's lessons.
 const FROZEN: &str = include_str!("../../../examples/lessons/frozen.txt");
@@ -33,7 +35,7 @@ const CELL_MAX: usize = 40;
 /// Replay hand-ins against your copy of a lesson, and print each learner's result in each task
 #[derive(clap::Args)]
 pub(crate) struct Flags {
-    /// Your lesson's file, or the name of a lesson of the course
+    /// Your lesson's file, the name of a lesson of the course, or the folder of a lab
     lesson: PathBuf,
     /// Hand-ins, files with links to them, directories of those, or links
     #[arg(value_name = "HAND_IN", required = true)]
@@ -49,7 +51,7 @@ pub(crate) struct Flags {
 /// Runs `orrery lesson grade`. It fails if a hand-in cannot be graded, but not for a low grade.
 pub(crate) fn grade(flags: &Flags) -> CommandResult {
     let lang = Lang::from_tag(&flags.lang).unwrap_or_default();
-    let script = read_lesson(&flags.lesson)?;
+    let copy = read_copy(&flags.lesson)?;
     let mut hand_ins = Vec::new();
     let is_link = |it: &&str| it.contains("#s1.") || it.starts_with("s1.") || has_link(it);
     for (at, path) in flags.hand_ins.iter().enumerate() {
@@ -63,22 +65,47 @@ pub(crate) fn grade(flags: &Flags) -> CommandResult {
     if hand_ins.is_empty() {
         return Err(format!("{}: there is no hand-in here", flags.hand_ins[0].display()));
     }
-    let grader = Grader::new(&script).map_err(|error| {
+    let (lesson, grader) = copy.prepare(&flags.lesson).map_err(|error| {
         format!("{}: {}", flags.lesson.display(), texts::grade_error(&error, lang))
     })?;
-    let frozen = library_name(&flags.lesson).map(|name| frozen_copies(FROZEN, name));
-    let grader = grader.with_frozen(&frozen.unwrap_or_default());
     let rows = vec![OnceLock::new(); hand_ins.len()];
-    let row = |it: &Submission| it.failed_row().unwrap_or_else(|| grader.grade(&it.hand_in));
+    let row = |it: &Submission| it.failed_row().unwrap_or_else(|| grader(&it.hand_in));
     in_parallel(cores(), rows.len(), &|at| _ = rows[at].set(row(&hand_ins[at])));
     let rows: Vec<GradeRow> = rows.into_iter().filter_map(OnceLock::into_inner).collect();
-    let lesson = describe(&script);
     print!("{}", table(&lesson, &hand_ins, &rows, lang));
     if let Some(file) = &flags.csv {
         let csv = grades::csv(&lesson, &hand_ins, &rows, lang);
         fs::write(file, csv).map_err(|error| format!("{}: {error}", file.display()))?;
     }
     Ok(rows.iter().all(|row| row.grades.is_ok()))
+}
+
+/// The teacher's copy of what the learners did.
+enum OwnCopy {
+    Lesson(Box<Script>),
+    Lab(LabGrader),
+}
+
+type Grade = Box<dyn Fn(&HandIn) -> GradeRow + Sync>;
+
+impl OwnCopy {
+    fn prepare(self, path: &Path) -> Result<(GradedLesson, Grade), GradeError> {
+        match self {
+            Self::Lab(grader) => Ok((grader.describe()?, Box::new(move |it| grader.grade(it)))),
+            Self::Lesson(script) => {
+                let frozen = library_name(path).map_or_default(|name| frozen_copies(FROZEN, name));
+                let grader = Grader::new(&script)?.with_frozen(&frozen);
+                Ok((describe(&script), Box::new(move |it| grader.grade(it))))
+            }
+        }
+    }
+}
+
+fn read_copy(path: &Path) -> Result<OwnCopy, String> {
+    Ok(match lab::index_at(path).filter(|it| it.is_file()) {
+        Some(index) => OwnCopy::Lab(LabGrader::new(&lab::read(&index)?.0)),
+        None => OwnCopy::Lesson(read_lesson(path)?.into()),
+    })
 }
 
 fn library_name(lesson: &Path) -> Option<&str> {

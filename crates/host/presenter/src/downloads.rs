@@ -6,6 +6,7 @@
 
 use orrery_cluster::{Command, Session};
 use orrery_terminal::{DownloadError, Source};
+use orrery_tutorial::runner::own_purpose;
 use orrery_view::download::{DownloadFailure, DownloadRequest};
 
 /// Maximum number of typed lines that are remembered while they wait for their turn.
@@ -45,8 +46,14 @@ impl Consent {
         let Source { host, url: source } = Source::of(url)?;
         // An address that the line does not show may come from an alias or a job of an opened link.
         let is_confirmed = self.hosts.contains(&host) && line.contains(url);
-        let bytes_max = orrery_manifest::BYTES_MAX;
-        Some(DownloadRequest { url: url.to_owned(), source, host, is_confirmed, bytes_max })
+        Some(DownloadRequest {
+            url: url.to_owned(),
+            source,
+            host,
+            is_confirmed,
+            is_for_script: own_purpose(line).is_some(),
+            bytes_max: orrery_manifest::BYTES_MAX,
+        })
     }
 
     /// Returns the command that records the outcome of a download.

@@ -4,6 +4,7 @@ use orrery_player::{Grader, Player, describe, lesson_of};
 use orrery_protocol::remote::encode;
 use orrery_protocol::teaching::{Description, Graded, LessonCheck, Request};
 use orrery_scenario::{Script, check_lesson, text_warnings, unchecked_values};
+use orrery_tutorial::runner::{LabGrader, lab_of};
 use orrery_view::grading::{GradeError, HandIn};
 
 use crate::document::open::script_error;
@@ -25,11 +26,16 @@ impl Teaching {
             Request::Grade(lesson, frozen, hand_in) => {
                 encode(&self.grade(lesson, &frozen, &hand_in))
             }
-            Request::Identify(text) => encode(&lesson_of(&text)),
+            Request::Identify(text) => {
+                encode(&lesson_of(&text).or_else(|| Some((String::new(), lab_of(&text)?))))
+            }
         }
     }
 
     pub(crate) fn grade(&mut self, lesson: String, frozen: &[String], hand_in: &HandIn) -> Graded {
+        if let Some(grader) = LabGrader::parse(&lesson) {
+            return Ok(grader.grade(hand_in));
+        }
         let grader = match self.last.take() {
             Some((last, grader)) if last == lesson => grader,
             _ => Grader::new(&parse(&lesson)?)?.with_frozen(frozen),
@@ -46,6 +52,9 @@ fn parse(lesson: &str) -> Result<Script, GradeError> {
 }
 
 fn description(lesson: &str) -> Description {
+    if let Some(grader) = LabGrader::parse(lesson) {
+        return grader.describe();
+    }
     let script = parse(lesson)?;
     Player::setup_length(&script).ok_or(GradeError::NoTasks)?;
     Ok(describe(&script))

@@ -67,7 +67,7 @@ impl Grader {
 
     /// Grades one hand-in. The work that it can cause is bounded.
     pub fn grade(&self, hand_in: &HandIn) -> GradeRow {
-        let mut budget = Budget::new();
+        let mut budget = Budget::default();
         let work = match Work::read(&hand_in.text, &mut budget) {
             Ok(work) => work,
             Err(error) => return GradeRow::failed(&hand_in.source, error),

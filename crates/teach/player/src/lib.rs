@@ -50,8 +50,8 @@ use orrery_view::player::{Outcome, Phase, Sheets};
 use playback::Playback;
 
 pub use grading::{Grader, describe};
-pub use hand_in::lesson_of;
-pub use progress::learner_line;
+pub use hand_in::{Budget, SavedWork, lesson_of};
+pub use progress::{learner_line, learner_of};
 
 /// The lesson that is being taken, and the learner's progress in it.
 pub struct Player {

@@ -106,6 +106,12 @@ pub fn learner_line(name: &str) -> String {
     line(HAND_IN, [("name", Some(clean_name(name)))])
 }
 
+/// Returns the name of the learner, which is empty unless the session is a hand-in.
+pub fn learner_of(workspace: &Workspace) -> String {
+    let line = workspace.progress.iter().rfind(|it| it.starts_with(HAND_IN));
+    clean_name(&line.and_then(|line| Fields(line).get("name")).unwrap_or_default())
+}
+
 impl Player {
     /// Writes the lesson and the progress in it into a workspace that is being saved.
     pub fn write(&self, session: &Session, workspace: &mut Workspace) {
@@ -151,8 +157,7 @@ impl Player {
     /// Restores the player of a saved session; `None` if it has none, or that is damaged.
     pub fn restore(workspace: &Workspace, session: &Session) -> Option<Self> {
         let (lesson, rest) = workspace.progress.split_first()?;
-        let (names, steps): (Vec<_>, Vec<_>) = rest.iter().partition(|it| it.starts_with(HAND_IN));
-        let learner = names.last().and_then(|line| Fields(line).get("name")).unwrap_or_default();
+        let steps: Vec<&String> = rest.iter().filter(|it| !it.starts_with(HAND_IN)).collect();
         let (script, errors) = Script::parse(&workspace.lesson);
         Self::setup_length(&script).filter(|_| errors.is_empty())?;
         let lesson = Fields(lesson);
@@ -188,7 +193,7 @@ impl Player {
             current,
             results: vec![None; checks],
             is_exam: lesson.get("exam").is_some(),
-            learner: clean_name(&learner),
+            learner: learner_of(workspace),
             ..Self::new(origin, script)
         })
     }

@@ -323,6 +323,12 @@ impl AuthorFiles {
         self.read(&above)
     }
 
+    /// Returns whether a path seems to be a folder, on a site that cannot list one.
+    pub(crate) fn is_unlisted_folder(&self, mention: &Mention) -> bool {
+        let is_folder = mention.access > Access::List && file_names(&mention.word).next().is_none();
+        is_folder && self.folder.is_some() && !self.is_complete && !self.may_list
+    }
+
     /// Returns the one file or folder that a path probably means, if it is not beside the page.
     pub(crate) fn elsewhere(&self, mention: &Mention, home: &str) -> Option<String> {
         let folder = self.folder()?;

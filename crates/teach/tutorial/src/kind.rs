@@ -26,6 +26,8 @@ patterns! {
     /// The prompt of a database's client, with a statement.
     CLIENT_PROMPT = r"^([\w.-]+:\d+(\[\d+\])?>|mysql>|MariaDB \[\S+\]>|\w+=#) +\S";
     STARTS_SCRIPT = r"^(\w+=|for \w+ in )";
+    /// An assignment of a command's output, which no listing of variables has.
+    SUBSTITUTION = r#"^\w+="?(\$\(|`)"#;
     /// A prompt, whatever follows it.
     PROMPT = concat!(
         r"^(\(.*?\) ?)*([\w-]* ?\$|\[[^\]]+\] ?\$|\[\S+@[^\]]+\] ?#",
@@ -126,6 +128,7 @@ fn has_commands(block: &Block, language: &str, text: &str) -> bool {
     let is_name = !first.contains(' ') && prose::NAMES_OUTPUT.is_match(&block.lead);
     COMMAND.is_match(first) && !is_name
         || CLIENT_PROMPT.is_match(first)
+        || SUBSTITUTION.is_match(first)
         || (is_shell && is_any_command && !prose::announces_output(block))
         || (first.starts_with("for ") && text.contains("kubectl "))
         || text.lines().any(is_typed)

@@ -35,6 +35,7 @@ patterns! {
     PROGRAM_LIKE = r#"^([.~/$"{(]*[a-z_][^\s:]*|"?\$\S+|[A-Z][a-z]+-[A-Z]\w+)( |$)|^\w+="#;
     /// A step that the reader is to do by hand.
     INSTRUCTION = "^(Add|Change|Delete|Modify|Remove|Replace) [a-z]";
+    TWO_COLUMNS = r"^\S+ {3,}\w+$";
     /// An answer, a report on an object, a row of two columns, or a line of a configuration file.
     PLAIN_OUTPUT = concat!(
         r"^(yes|no|ok|true|false)$|^\w[\w.-]*/\S+ [a-z -]*(ed|met|back)( \(.*\))?$",
@@ -115,7 +116,8 @@ pub(crate) fn is_other_command(line: &str, above: Option<&str>) -> bool {
         return true;
     }
     let Some(above) = above else {
-        return line == "{" || (COMMAND_LIKE.is_match(line) && !OUTPUT.is_match(line));
+        let is_output = OUTPUT.is_match(line) || TWO_COLUMNS.is_match(line);
+        return line == "{" || (COMMAND_LIKE.is_match(line) && !is_output);
     };
     if above.starts_with("alias ") || above.contains("()") {
         return COMMAND_LIKE.is_match(line);

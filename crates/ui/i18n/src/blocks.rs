@@ -53,8 +53,12 @@ crate::texts! {
     GO_TO_TOP = "Work at the top", "최상위에서 작업";
     WORKS_AT_TOP = "The working directory now stands for the top of the repository.",
         "이제 작업 디렉터리가 저장소의 최상위에 해당합니다.";
-    changed_lines(file: &str, lines: &str) = "Orrery changed {file}:\n{lines}",
-        "{file}에서 고친 부분:\n{lines}";
+    changed_file(file: &str) = "Orrery changed {file}:", "{file}에서 고친 부분:";
+    unlisted_folder(name: &str) =
+        "Orrery has no list of the files in {name}. The page's author can name them in a files \
+         line of the set-up.",
+        "{name} 폴더의 파일 목록이 없습니다. 페이지 작성자가 준비 스크립트의 files 줄에 파일을 적으면 \
+         됩니다.";
     WAITS_FOR_STATE = "The cluster is not yet as the page shows it, so Orrery waits and asks again.",
         "클러스터가 아직 문서의 상태가 아니어서 기다렸다가 다시 조회합니다.";
     file_elsewhere(name: &str, path: &str) =

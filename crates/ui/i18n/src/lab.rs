@@ -19,6 +19,8 @@ crate::texts! {
         "다음 실습 파일은 저장소에 없거나, 텍스트가 아니거나, 1 MiB를 넘어 읽지 못했습니다: {paths}";
     NO_LISTING = "The repository's files could not be listed, so assets with a * are missing.",
         "저장소의 파일 목록을 받지 못해 * 패턴으로 지정한 에셋이 빠졌습니다.";
+    NO_WORKER = "The cluster has one node, so the assets of host02 are left out.",
+        "노드가 하나뿐인 클러스터여서 host02의 에셋은 올리지 않았습니다.";
     other_backend(backend: &str, preset: &str, version: &str) =
         "This lab asks for the backend {backend}. It runs on the nearest cluster: {preset}, with \
          Kubernetes {version}.",
@@ -29,8 +31,9 @@ crate::texts! {
     RAN_CHECK = "Orrery ran the lab's check", "Orrery가 실습의 확인 스크립트를 실행했습니다";
     CHECKING = "Checking…", "확인하는 중…";
     PASSED = "The check has passed.", "확인을 통과했습니다.";
-    check_failed(code: i32) = "Not yet: the check ended with exit code {code}.",
-        "아직 통과하지 못했습니다(종료 코드 {code}).";
+    NOT_YET = "Not yet. The check says:", "아직 통과하지 못했습니다. 확인 스크립트의 출력:";
+    check_failed(code: i32) = "Not yet. The check gives no reason (exit code {code}).",
+        "아직 통과하지 못했습니다. 확인 스크립트가 이유를 출력하지 않았습니다(종료 코드 {code}).";
     check_timed_out(seconds: u64) = "Not yet: the check did not end within {seconds} seconds.",
         "확인 스크립트가 {seconds}초 안에 끝나지 않았습니다.";
     check_needs_download(url: &str) = "Orrery cannot judge this step, because the check needs {url}",

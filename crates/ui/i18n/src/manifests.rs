@@ -2,6 +2,7 @@
 
 crate::texts! {
     DOWNLOAD_TITLE = "Download this file?", "이 파일을 다운로드할까요?";
+    DOWNLOAD_FOR_SCRIPT = "A script of the lab asks for this file.", "실습의 스크립트가 요청한 파일입니다.";
     DOWNLOAD_FROM = "Your browser will contact this host on the real internet:",
         "브라우저가 실제 인터넷의 다음 호스트에 접속합니다.";
     DOWNLOAD_NOTE =

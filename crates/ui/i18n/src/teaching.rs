@@ -26,9 +26,9 @@ crate::texts! {
     former_lesson(name: &str) = "{name} (a former lesson)", "{name}(이전 레슨)";
     HAND_IN = "Hand in to your teacher", "강사에게 제출";
     YOUR_NAME = "Your name", "이름";
-    HAND_IN_NOTE = "The link and the file hold your name and everything that you did in this \
-        lesson. Nothing is sent: give one of them to your teacher.",
-        "링크와 파일에는 이름과 이 레슨에서 한 작업이 모두 담깁니다. 자동으로 전송되지 않으니 둘 중 \
+    HAND_IN_NOTE = "The link and the file hold your name and everything that you did \
+        here. Nothing is sent: give one of them to your teacher.",
+        "링크와 파일에는 이름과 여기서 한 작업이 모두 담깁니다. 자동으로 전송되지 않으니 둘 중 \
          하나를 강사에게 전달하세요.";
     LINK = "Link to your work", "제출 링크";
     link_is_long(length: usize) =
@@ -62,6 +62,7 @@ crate::texts! {
     column(number: usize) = "Column {number}", "{number}열";
     NOT_REACHED = "Not reached", "미도달";
     NOT_SOLVED = "Not solved", "미해결";
+    NOT_JUDGED = "Cannot be judged", "판정 불가";
     partly_solved(percent: u8) = "Partly, {percent}%", "부분 해결 {percent}%";
     CELL_OPENS = "A cell opens that attempt.", "칸을 누르면 그 풀이가 열립니다.";
     SAVE_CSV = "Save as CSV", "CSV로 저장";
@@ -115,6 +116,7 @@ pub fn grade(grade: &Grade, lang: Lang) -> String {
         TaskState::Shown => course::OUTCOME_SHOWN[lang].to_owned(),
         TaskState::Unsolved if grade.percent == 0 => NOT_SOLVED[lang].to_owned(),
         TaskState::Unsolved => partly_solved(grade.percent).text(lang),
+        TaskState::Undecided => NOT_JUDGED[lang].to_owned(),
         TaskState::Solved => course::OUTCOME_SOLVED[lang].to_owned(),
     }
 }

@@ -40,7 +40,8 @@ pub fn csv(
     let mut text = "\u{feff}".to_owned() + &line(&head);
     for (row, submission) in rows.iter().zip(submissions) {
         let grades = row.grades.as_deref().unwrap_or_default();
-        let percent = |at: usize| grades.get(at).map(|it| it.percent.to_string());
+        let judged = |at: usize| grades.get(at).filter(|it| it.state != TaskState::Undecided);
+        let percent = |at: usize| judged(at).map(|it| it.percent.to_string());
         let mut cells = vec![row.learner.clone()];
         cells.extend((0..lesson.tasks.len()).map(|at| percent(at).unwrap_or_default()));
         cells.push(row.percent().map(|it| it.to_string()).unwrap_or_default());
@@ -58,7 +59,7 @@ fn notes(row: &GradeRow, lang: Lang) -> String {
         Err(error) => return texts::grade_error(error, lang),
     };
     let noted =
-        grades.filter(|(_, it)| matches!(it.state, TaskState::NotReached | TaskState::Shown));
+        grades.filter(|(_, it)| !matches!(it.state, TaskState::Unsolved | TaskState::Solved));
     let notes = noted
         .map(|(at, it)| format!("{}: {}", texts::task(at + 1).text(lang), texts::grade(it, lang)));
     notes.collect::<Vec<_>>().join("; ")

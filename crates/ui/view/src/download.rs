@@ -13,6 +13,8 @@ pub struct DownloadRequest {
     pub host: String,
     /// Whether the user has confirmed the host already.
     pub is_confirmed: bool,
+    /// Whether a lab's script asks for it, and no line of the user's.
+    pub is_for_script: bool,
     pub bytes_max: usize,
 }
 

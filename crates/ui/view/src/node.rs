@@ -228,6 +228,8 @@ pub struct MasterView {
     pub apiserver: Option<u64>,
     pub scheduler: Option<Duty>,
     pub controllers: Option<Duty>,
+    /// Its kubelet and its capacity, if it is a worker too.
+    pub as_worker: Option<Box<WorkerView>>,
 }
 
 impl MasterView {

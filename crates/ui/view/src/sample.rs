@@ -50,6 +50,7 @@ fn master(number: usize) -> MasterView {
         apiserver: Some(214),
         scheduler: duty(2),
         controllers: duty(3),
+        as_worker: None,
     }
 }
 

@@ -224,6 +224,8 @@ pub struct BlockView {
     pub summary: String,
     pub output: String,
     pub notes: Vec<Bilingual>,
+    /// The lines that repairs have changed in the block's files.
+    pub changes: Vec<ChangedLine>,
     /// The labels of the buttons below the notes.
     pub choices: Vec<Bilingual>,
     /// The prompt of a program that waits for input, or else empty.
@@ -242,6 +244,17 @@ pub struct BlockView {
     /// For a manifest: whether its first button applies it, or only saves it.
     pub applies: Option<bool>,
     pub blanks: Vec<Blank>,
+}
+
+/// A line of a file before and after a repair. One that went or came is empty on the other side.
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+pub struct ChangedLine {
+    /// Its number in the repaired file, from 1.
+    pub number: Option<usize>,
+    pub old: String,
+    pub new: String,
+    /// Empty if it is that of the line before.
+    pub reason: Bilingual,
 }
 
 /// A placeholder in a block's commands, such as `<node-name>`.

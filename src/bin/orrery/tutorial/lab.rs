@@ -19,18 +19,29 @@ const INDEX: &str = "index.json";
 const OUTPUT_LINES: usize = 10;
 
 /// Returns the index of the lab that an argument names, if it is a folder or an index.
-pub(super) fn index_at(path: &Path) -> Option<PathBuf> {
+pub(crate) fn index_at(path: &Path) -> Option<PathBuf> {
     if path.is_dir() {
         return Some(path.join(INDEX));
     }
     path.file_name().is_some_and(|name| name == INDEX).then(|| path.to_owned())
 }
 
-pub(super) fn check(index: &Path, flags: &Flags) -> CommandResult {
-    let name = index.parent().unwrap_or(index).display().to_string();
+/// Reads the lab of an index, and returns it with the files of its repository.
+pub(crate) fn read(index: &Path) -> Result<(Lab, AuthorFiles), String> {
+    let name = name_of(index);
     let files = AuthorFiles::around(index, LISTED_MAX);
     let files = files.ok_or_else(|| format!("{name}: the folder has no {INDEX}"))?;
-    let lab = Arc::new(load(&files).map_err(|error| format!("{name}: {error}"))?);
+    Ok((load(&files).map_err(|error| format!("{name}: {error}"))?, files))
+}
+
+fn name_of(index: &Path) -> String {
+    index.parent().unwrap_or(index).display().to_string()
+}
+
+pub(super) fn check(index: &Path, flags: &Flags) -> CommandResult {
+    let name = name_of(index);
+    let (lab, files) = read(index)?;
+    let lab = Arc::new(lab);
     let read = |path: &str| supplies::read(&files, path);
     let download = |url: &str| {
         supplies::download(&flags.download, url)

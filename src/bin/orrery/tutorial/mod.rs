@@ -4,7 +4,7 @@
 //! Invariant: a block passes only if it ran, and a file only if it has such a block.
 
 mod dialects;
-mod lab;
+pub(crate) mod lab;
 mod markdown;
 mod report;
 mod setup;
@@ -17,7 +17,7 @@ use clap::Args;
 use orrery_repository::author_files::AuthorFiles;
 use orrery_tutorial::runner::{Checker, Supplies, setup_of};
 use orrery_tutorial::{Kind, Marks, kind};
-use orrery_view::tutorial::{Block, Folder, LISTED_MAX, TutorialPage};
+use orrery_view::tutorial::{Block, Folder, LISTED_MAX, TEXT_BYTES_MAX, TutorialPage};
 
 use crate::{CommandResult, read_text};
 use markdown::Document;
@@ -98,8 +98,12 @@ impl Check<'_> {
         if let Some(index) = lab::index_at(path) {
             return lab::check(&index, self.flags);
         }
-        let document = markdown::read(&read_text(path)?);
+        let text = read_text(path)?;
         let id = path.display().to_string();
+        if text.len() > TEXT_BYTES_MAX {
+            return Err(format!("{id}: a page can have at most {} MiB", TEXT_BYTES_MAX >> 20));
+        }
+        let document = markdown::read(&text);
         validate(&id, &document)?;
         let around = AuthorFiles::around(path, LISTED_MAX);
         let files = around.as_ref().map(|it| Folder {

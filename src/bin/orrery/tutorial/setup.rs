@@ -29,7 +29,7 @@ impl Taken {
                         "# The page reads the folder {path}, which is {source} in the repository."
                     ),
                 },
-                Remedy::Repair { name, .. } => format!("# The file {name} needs a repair."),
+                Remedy::Repair(repair) => format!("# The file {} needs a repair.", repair.name),
                 Remedy::Host(host) => format!("# A block ran on {host}. Mark it on={host}."),
                 Remedy::Blank { name, value } => {
                     format!("# The reader fills in {name}, for example with {value}.")

@@ -64,6 +64,7 @@ pub(super) fn impairment(cluster: &Cluster, picture: &Picture) -> Option<Message
     of_power()
         .or_else(of_links)
         .or_else(|| masters().find_map(of_master))
+        .or_else(|| masters().filter_map(|it| it.as_worker.as_deref()).find_map(of_worker))
         .or_else(|| workers().find_map(of_worker))
         .or_else(of_member)
 }

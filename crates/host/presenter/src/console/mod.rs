@@ -17,6 +17,7 @@ use orrery_protocol::host::Change;
 use orrery_terminal::{
     self as terminal, Run, RunStart, RunState, ShellAction, ShellView, Stream, Terminal,
 };
+use orrery_tutorial::runner::CODE_QUERY;
 use orrery_ui_model::console::{Completion, ConsoleChange, LINES_MAX, Line, LineKind, Piece};
 use orrery_ui_model::shells::{
     ApplyResult, FIRST_SHELL, SHELL_COUNT, ShellInput, ShellList, ShellTab,
@@ -241,7 +242,10 @@ impl ShellScreen {
                 self.typed_at = prompt;
             }
             let kept = &new[new.len().saturating_sub(LINES_MAX)..];
-            for (at, line) in kept.iter().filter(|(_, line)| line.command >= self.hidden) {
+            // A tutorial asks a container's shell for exit codes, which is not the reader's work.
+            let is_query = |number| screen.command(number).is_some_and(|it| it.typed == CODE_QUERY);
+            let is_shown = |number: u64| number >= self.hidden && !is_query(number);
+            for (at, line) in kept.iter().filter(|(_, line)| is_shown(line.command)) {
                 let command = || command_number(session, shell.number(), line.command);
                 self.pending.extend(line_views(shell, *at, line, &command));
             }

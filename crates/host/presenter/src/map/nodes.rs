@@ -22,12 +22,18 @@ use super::picture::{Keys, objects_with_prefix};
 use super::pods;
 use crate::lookup::stored;
 
-/// Returns the view of the master with index `at`.
+const MASTER_TAINT: &str = "node-role.kubernetes.io/control-plane";
+
+/// Returns the view of the master with index `at`, with empty resource bars.
 pub(crate) fn master_view(cluster: &Cluster, keys: &Keys, at: u8) -> MasterView {
     let host = cluster.topology().master(at);
     let name = cluster.topology().name(host).clone();
     let duty = |leads: bool| if leads { Duty::Active } else { Duty::Standby };
+    let is_untainted = |node: &Node| node.spec.taints.iter().all(|it| it.key != MASTER_TAINT);
+    let is_worker = cluster.has_kubelet(host)
+        && (cluster.config().workers.is_empty() || node_at(keys, &name).is_some_and(is_untainted));
     MasterView {
+        as_worker: is_worker.then(|| worker_view(cluster, keys, host).into()),
         power: power(cluster, host),
         condition: node_at(keys, &name).map_or(NodeCondition::NotReady, condition),
         has_node: node_at(keys, &name).is_some(),

@@ -414,7 +414,8 @@ impl PictureTracker {
         let workers = self.current.workers.keys().filter(|it| gone(it) || is_outside(it)).cloned();
         out.extend(workers.map(PictureChange::WorkerGone));
         for at in 0..cluster.topology().masters() {
-            let view = nodes::master_view(cluster, &self.keys, at);
+            let mut view = nodes::master_view(cluster, &self.keys, at);
+            view.as_worker.iter_mut().for_each(|it| self.fill_bars(it));
             if self.current.masters.get(&view.name) != Some(&view) {
                 out.push(PictureChange::Master(view));
             }

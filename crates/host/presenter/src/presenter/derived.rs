@@ -32,6 +32,8 @@ pub(crate) struct Derived {
     pub header: OnceLock<String>,
     pub history: History,
     pub consent: Consent,
+    /// Whether the JavaScript API has worked on the cluster, so that its caller relies on it.
+    pub is_driven: bool,
     pub reviewer: Reviewer,
     pub applied: AppliedFiles,
     pub stored: StoredState,

@@ -35,6 +35,7 @@ impl Presenter {
         if let Some(slice) = self.prepare() {
             return slice;
         }
+        self.follow_kind();
         if self.wanted_download().is_some() {
             return Slice { simulated: budget, ..Slice::default() };
         }

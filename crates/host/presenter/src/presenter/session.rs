@@ -94,7 +94,7 @@ impl Presenter {
         } else {
             self.switch_session(session);
             self.derived.history = history;
-            self.derived.tutorial = Tutorial::restore(&workspace.progress, &self.session);
+            self.derived.tutorial = Tutorial::restore(&workspace, &self.session);
             self.out.extend(self.derived.tutorial.as_ref().and_then(|it| it.opening()));
             self.open_lesson(document.player, parse_subject(&workspace.selected), is_saved_session);
             if let Some(is_exam) = purpose.is_exam {
@@ -244,6 +244,23 @@ impl Presenter {
         self.derived.deferred.append(&mut tutorial.take_deferred());
         self.refresh.request(Refresh::Due);
         self.derived.tutorial = Some(tutorial);
+    }
+
+    /// Moves to the cluster that `kind create cluster` has asked for, and goes on there.
+    pub(super) fn follow_kind(&mut self) {
+        self.derived.is_driven |= self.js_api.is_busy();
+        if self.has_lesson() || self.derived.is_driven {
+            return;
+        }
+        let Some(session) = self.session.on_wanted_cluster() else { return };
+        let tutorial = self.derived.tutorial.take();
+        let consent = std::mem::take(&mut self.derived.consent);
+        let deferred = std::mem::take(&mut self.derived.deferred);
+        self.switch_session(session);
+        self.derived.tutorial = tutorial;
+        self.derived.consent = consent;
+        self.derived.deferred = deferred;
+        self.work = Work::Play;
     }
 
     /// Runs one slice of a tutorial's set-up.

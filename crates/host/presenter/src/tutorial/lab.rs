@@ -4,10 +4,10 @@ use std::sync::Arc;
 
 use orrery_api::Value;
 use orrery_cluster::Session;
-use orrery_i18n::{Message, in_both, lab as texts};
+use orrery_i18n::{Message, in_both, lab as texts, teaching};
 use orrery_protocol::host::Change;
 use orrery_tutorial::lab::{LabBlock, Loader, Part, PartKind};
-use orrery_tutorial::runner::{CheckState, LabView, Notice};
+use orrery_tutorial::runner::{CheckState, LabGrader, LabView, Notice};
 use orrery_view::Bilingual;
 use orrery_view::tutorial::{LabAction, TutorialChange};
 
@@ -100,7 +100,8 @@ impl Tutorial {
             notices: [view.setup.clone(), view.check.clone()],
         };
         if self.sent_lab.as_ref() != Some(&sent) {
-            out.push(Change::Tutorial(TutorialChange::Lab(lab_value(&view).to_json())));
+            let json = lab_value(&view, &self.learner).to_json();
+            out.push(Change::Tutorial(TutorialChange::Lab(json)));
             self.sent_lab = Some(sent);
         }
     }
@@ -154,7 +155,11 @@ fn part_value((part, state): (&Part, &CheckState)) -> Value {
     ])
 }
 
-fn lab_value(view: &LabView) -> Value {
+fn lab_value(view: &LabView, learner: &str) -> Value {
+    // The lab that a hand-in names must never become the teacher's copy.
+    let grader = learner.is_empty().then(|| LabGrader::new(&view.lab).to_text());
+    let hand_in =
+        if learner.is_empty() { teaching::HAND_IN.into() } else { teaching::hand_in_of(learner) };
     let part = &view.lab.parts[view.shown];
     let activity: Option<Message> = match view.states[view.shown] {
         _ if view.is_preparing => Some(texts::PREPARING.into()),
@@ -171,6 +176,8 @@ fn lab_value(view: &LabView) -> Value {
         ("blocks", list(part.markup.blocks.iter().map(block_value))),
         ("activity", activity.map(|it| both(&in_both(it))).unwrap_or_default()),
         ("setup", view.setup.as_ref().map(notice_value).unwrap_or_default()),
+        ("grader", grader.map_or_default(Value::from)),
+        ("handIn", both(&in_both(hand_in))),
         ("maySkip", view.may_skip.into()),
         ("check", view.check.as_ref().map(notice_value).unwrap_or_default()),
     ])

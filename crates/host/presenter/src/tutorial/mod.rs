@@ -7,7 +7,9 @@ mod pods;
 use orrery_cluster::{Command, Config, Session};
 use orrery_i18n::blocks as texts;
 use orrery_i18n::in_both;
+use orrery_player::{learner_line, learner_of};
 use orrery_protocol::host::{Change, Slice};
+use orrery_scenario::Workspace;
 use orrery_sim::Duration;
 use orrery_tutorial::lab::Loader;
 use orrery_tutorial::runner::{Runner, Setup, SetupError, setup_of};
@@ -49,12 +51,18 @@ pub(crate) struct Tutorial {
     shown: blocks::Shown,
     sent_lab: Option<lab::Sent>,
     pods: pods::Creations,
+    /// The name in the hand-in that was opened, or else empty.
+    learner: String,
 }
 
 impl Tutorial {
     /// Returns the tutorial's `progress` lines. Without them, a reload repeats the set-up.
     pub(crate) fn save(&self, session: &Session) -> Vec<String> {
-        if self.is_ready() { self.runner.save(session) } else { Vec::new() }
+        if !self.is_ready() {
+            return Vec::new();
+        }
+        let learner = (!self.learner.is_empty()).then(|| learner_line(&self.learner));
+        self.runner.save(session).into_iter().chain(learner).collect()
     }
 
     fn is_ready(&self) -> bool {
@@ -69,8 +77,9 @@ impl Tutorial {
         matches!(self.setup, SetupState::Running(_))
     }
 
-    pub(crate) fn restore(progress: &[String], session: &Session) -> Option<Box<Self>> {
-        Some(Box::new(Self { runner: Runner::restore(progress, session)?, ..Self::default() }))
+    pub(crate) fn restore(workspace: &Workspace, session: &Session) -> Option<Box<Self>> {
+        let runner = Runner::restore(&workspace.progress, session)?;
+        Some(Box::new(Self { runner, learner: learner_of(workspace), ..Self::default() }))
     }
 
     /// Returns the change that opens the text of a restored tutorial, if the session names it.

@@ -96,6 +96,9 @@ impl Loader {
         if self.texts.get(LISTING) == Some(&None) {
             notes.push(in_both(texts::NO_LISTING));
         }
+        if platform.worker.is_none() && assets.iter().any(|it| it.is_on_worker) {
+            notes.push(in_both(texts::NO_WORKER));
+        }
         if !self.unread.is_empty() {
             let names: Vec<&str> = self.unread.iter().map(|it| base_name(it)).collect();
             notes.push(in_both(texts::unread_files(&shorten(&names.join(", "), PATHS_MAX))));

@@ -23,6 +23,7 @@ mod own_endpoints;
 mod own_values;
 mod pod_kubectl;
 mod remedy;
+mod repairs;
 mod review;
 mod saved;
 mod settling;
@@ -52,7 +53,7 @@ use turns::{Job, Question};
 
 pub use checker::{BlockReport, Checker, CommandReport, PartReport, Shortfall, Supplies};
 pub use entry::{CODE_QUERY, OUTPUT_MAX, Outcome};
-pub use lab::{CheckState, LabView, Notice, Report};
+pub use lab::{CheckState, LabGrader, LabView, Notice, Report, lab_of};
 pub use offers::Offer;
 pub use remedy::Remedy;
 pub use setup::{Setup, SetupError, setup_of};

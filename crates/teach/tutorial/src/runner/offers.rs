@@ -13,9 +13,11 @@ use orrery_userland::files::absolute_path;
 use orrery_view::Bilingual;
 
 use super::entry::{Entry, Outcome, Role};
+use super::repairs::Repair;
 use super::steps::{Place, Step, on_machine};
 use super::supplies;
 use super::{Plan, Remedy, Runner, lines, setup};
+use crate::ShellCommand;
 use crate::author_files::{Access, Mention, creates_namespace, mentions};
 use crate::file_uses::writes;
 use crate::kind::file_names;
@@ -47,6 +49,8 @@ pub(super) enum Action {
     Show(String),
     /// Runs a line while the block goes on.
     Beside(String),
+    /// Runs the page's other way to do what the command did.
+    Also(String),
     /// Runs a line, and then the command again.
     First(String),
     Instead(String),
@@ -59,8 +63,7 @@ pub(super) enum Action {
     Rewrite {
         name: String,
         text: String,
-        /// The lines that go and come.
-        changes: String,
+        repair: Repair,
     },
 }
 
@@ -119,23 +122,6 @@ impl Server for AnyKind {
     }
 }
 
-/// Returns the lines between the first and the last that a repair changes, after `-` and `+`.
-fn changed_lines(old: &str, new: &str) -> String {
-    const SHOWN_MAX: usize = 8;
-    let old: Vec<&str> = old.lines().collect();
-    let new: Vec<&str> = new.lines().collect();
-    let start = old.iter().zip(&new).take_while(|(a, b)| a == b).count();
-    let ends = old[start..].iter().rev().zip(new[start..].iter().rev());
-    let end = ends.take_while(|(a, b)| a == b).count();
-    let mut shown = Vec::new();
-    for (sign, lines) in [('-', &old), ('+', &new)] {
-        let changed = &lines[start..lines.len() - end];
-        shown.extend(changed.iter().take(SHOWN_MAX).map(|line| format!("{sign} {line}")));
-        shown.extend((changed.len() > SHOWN_MAX).then(|| format!("{sign} …")));
-    }
-    shown.join("\n")
-}
-
 /// Returns the editor's sentence and fix for the first error in a file.
 fn repair(entry: &Entry, mention: &Mention, name: String, text: &str) -> Option<Offer> {
     let findings = Checker::default().check(text, &mut AnyKind);
@@ -149,12 +135,14 @@ fn repair(entry: &Entry, mention: &Mention, name: String, text: &str) -> Option<
             texts::refused(&mention.word, finding.at.span.from.line, &finding.sentence()[at]);
         in_both(whole)[at].replace('`', "")
     };
+    let reason = finding.sentence().map(|it| it.replace('`', ""));
+    let repair = Repair::new(base_name(&name), [text, &fixed], reason);
     Some(Offer {
         text: [sentence(0), sentence(1)],
         is_assumption: false,
         label: label.map(|it| it.map(|text| text.replace('`', ""))),
         command: entry.at.index,
-        action: Action::Rewrite { name, changes: changed_lines(text, &fixed), text: fixed },
+        action: Action::Rewrite { name, text: fixed, repair },
         remedy: None,
         role: None,
     })
@@ -188,9 +176,16 @@ impl Runner {
     /// Returns the notes and buttons of a block's latest run.
     pub fn offers(&self, block: usize, session: &Session) -> Vec<Offer> {
         let mut all: Vec<Offer> = Vec::new();
-        for entry in self.shown_entries(block, session) {
+        let entries = self.shown_entries(block, session);
+        for (at, entry) in entries.iter().enumerate() {
             for offer in self.offers_of(entry, session) {
-                if all.iter().all(|other| other.text != offer.text) {
+                let is_taken = match &offer.action {
+                    Action::Also(line) | Action::Instead(line) => {
+                        entries[at + 1..].iter().any(|later| later.text == *line)
+                    }
+                    _ => false,
+                };
+                if !is_taken && all.iter().all(|other| other.text != offer.text) {
                     all.push(offer);
                 }
             }
@@ -218,24 +213,30 @@ impl Runner {
                 call,
             ));
         }
-        if let Some(other) = self.alternative_to(entry, session) {
-            let run = Action::Beside(other.to_owned());
-            all.push(Offer::new(
-                entry,
-                texts::alternative(other),
-                texts::RUN_ALTERNATIVE.into(),
-                run,
-            ));
+        if let Some(other @ [.., last]) = self.alternative_to(entry, session) {
+            let lines: Vec<&str> = other.iter().map(|it| it.text.as_str()).collect();
+            let text = texts::alternative(last.text.lines().next().unwrap_or_default());
+            let run = Action::Also(lines.join("\n"));
+            all.push(Offer::new(entry, text, texts::RUN_ALTERNATIVE.into(), run));
         }
         all
     }
 
-    /// Returns the command that the page gives as another way, if this one has done the work.
-    pub(super) fn alternative_to(&self, entry: &Entry, session: &Session) -> Option<&str> {
-        let commands = self.plans[self.block_of(entry.key)?].commands();
-        let next = commands.get(entry.index? + 1).filter(|it| it.is_alternative)?;
+    /// Returns the commands that the page gives as another way, if this one has done the work. They
+    /// may write a file first, and end with the first that calls the cluster.
+    pub(super) fn alternative_to(
+        &self,
+        entry: &Entry,
+        session: &Session,
+    ) -> Option<&[ShellCommand]> {
+        let later = self.plans[self.block_of(entry.key)?].commands().get(entry.index? + 1..)?;
         let results = &entry.terminal_run(session)?.results;
-        (!results.writes().is_empty() && results.failures().is_empty()).then_some(&next.text)
+        let has_worked = !results.writes().is_empty() && results.failures().is_empty();
+        if !has_worked || !later.first()?.is_alternative {
+            return None;
+        }
+        let last = later.iter().position(|it| lines::is_for_host(&it.text))?;
+        Some(&later[..=last])
     }
 
     /// Returns the ways on from a failure that need the page or the author's files.
@@ -358,6 +359,11 @@ impl Runner {
                 ..offer
             });
         }
+        if !is_made_here && self.files.is_unlisted_folder(mention) {
+            let note =
+                Offer::new(entry, texts::unlisted_folder(word), texts::DONE.into(), Action::Again);
+            return Some(Offer { label: None, ..note });
+        }
         let mut known = saved
             .map(|it| base_name(it).to_owned())
             .chain(self.files.siblings(&mention.path, home));
@@ -433,7 +439,10 @@ impl Runner {
             self.files.link(path, source);
         }
         match offer.action.clone() {
-            Action::Show(line) | Action::Beside(line) | Action::Instead(line) => {
+            Action::Show(line)
+            | Action::Beside(line)
+            | Action::Also(line)
+            | Action::Instead(line) => {
                 vec![Step { command: Command::Type { line }, is_corrected: true, ..step }]
             }
             Action::First(line) => vec![Step::helper(&line, Place::Host), step],
@@ -442,8 +451,8 @@ impl Runner {
                 on_machine(&host, vec![step])
             }
             Action::Again | Action::Overwrite => vec![step],
-            Action::Rewrite { name, text, changes } => {
-                step.remedies.push(Remedy::Repair { name: base_name(&name).to_owned(), changes });
+            Action::Rewrite { name, text, repair } => {
+                step.remedies.push(Remedy::Repair(repair));
                 vec![
                     Step { role: Role::Helper, ..Step::on_host(Command::Write { name, text }) },
                     step,
@@ -467,7 +476,7 @@ impl Runner {
                 self.enqueue(block, None, None, false);
                 return self.jobs.back_mut().into_iter().for_each(|job| job.may_overwrite = true);
             }
-            Action::Beside(line) => return self.add_line(block, line),
+            Action::Beside(line) | Action::Also(line) => return self.add_line(block, line),
             Action::Show(line) => return self.replace_running(block, line, session),
             Action::First(line) | Action::Instead(line) if !has_failed => {
                 return self.replace_running(block, line, session);
@@ -480,11 +489,15 @@ impl Runner {
         }
         let mut steps = Vec::new();
         for entry in &failed {
-            let place = if entry.is_in_container { Place::Container } else { Place::Host };
+            // A command that ran outside, because its pod did not open, belongs in that pod.
+            let follows_opener = steps.iter().any(|it: &Step| lines::opens_container(it.text()));
+            let is_inside =
+                entry.is_in_container || follows_opener && !lines::is_for_host(&entry.text);
+            let place = if is_inside { Place::Container } else { Place::Host };
             let step =
                 Step { line: entry.line, index: entry.index, place, ..Step::typed(&entry.text) };
             // A file may need several repairs, and each stays in view.
-            let repairs = entry.remedies.iter().filter(|it| matches!(it, Remedy::Repair { .. }));
+            let repairs = entry.remedies.iter().filter(|it| matches!(it, Remedy::Repair(_)));
             let step = Step { remedies: repairs.cloned().collect(), ..step };
             let is_same_kind = matches!(offer.action, Action::On(_));
             steps.extend(if steps.is_empty() || is_same_kind {

@@ -5,7 +5,11 @@
 
 use orrery_i18n::{Message, blocks as texts};
 
+use super::repairs::Repair;
+
 const HOME: &str = "/home/user/";
+/// Separates the texts of a stored repair, whose diff may have tabs. YAML cannot have a form feed.
+const SEPARATOR: char = '\x0c';
 
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Remedy {
@@ -19,8 +23,8 @@ pub enum Remedy {
     Blank { name: String, value: String },
     /// A path of the workstation stood for another path of the repository.
     File { path: String, source: String },
-    /// The reader has taken the editor's fix for a file, which changed these lines.
-    Repair { name: String, changes: String },
+    /// The reader has taken the editor's fix for a file.
+    Repair(Repair),
 }
 
 impl Remedy {
@@ -30,7 +34,7 @@ impl Remedy {
             Self::Host(host) => texts::ran_on(host),
             Self::Node { authors, own } => texts::used_instead(own, authors),
             Self::Blank { name, value } => texts::used_instead(value, name),
-            Self::Repair { name, changes } => texts::changed_lines(name, changes),
+            Self::Repair(repair) => texts::changed_file(&repair.name),
             Self::File { source, .. } if source == "/" => texts::WORKS_AT_TOP.into(),
             Self::File { path, source } => texts::used_file(
                 source.trim_start_matches('/'),
@@ -47,7 +51,9 @@ impl Remedy {
             Self::Node { authors, own } => format!("node\t{authors}\t{own}"),
             Self::Blank { name, value } => format!("blank\t{name}\t{value}"),
             Self::File { path, source } => format!("file\t{path}\t{source}"),
-            Self::Repair { name, changes } => format!("repair\t{name}\t{changes}"),
+            Self::Repair(Repair { name, diff, reason: [english, korean] }) => {
+                format!("repair\t{name}\t{diff}{SEPARATOR}{english}{SEPARATOR}{korean}")
+            }
         }
     }
 
@@ -58,8 +64,12 @@ impl Remedy {
             ["node", authors, own] => Self::Node { authors: authors.into(), own: own.into() },
             ["blank", name, value] => Self::Blank { name: name.into(), value: value.into() },
             ["file", path, source] => Self::File { path: path.into(), source: source.into() },
-            ["repair", name, changes] => {
-                Self::Repair { name: name.into(), changes: changes.into() }
+            ["repair", name, rest] => {
+                // Version 0.11.0 stored no reason.
+                let mut parts = rest.split(SEPARATOR).map(str::to_owned);
+                let diff = parts.next()?;
+                let reason = [(); 2].map(|()| parts.next().unwrap_or_default());
+                Self::Repair(Repair { name: name.into(), diff, reason })
             }
             _ => return None,
         })

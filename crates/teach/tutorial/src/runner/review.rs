@@ -8,6 +8,7 @@ use std::time::Duration;
 use orrery_api::{Object, Resource};
 use orrery_cluster::{Cluster, Session};
 use orrery_terminal::results::Results;
+use orrery_terminal::{Run, RunState};
 
 use super::entry::{Entry, Outcome, Reading, Role};
 use super::offers::Offer;
@@ -58,9 +59,12 @@ pub(super) enum Retry {
 fn judge(
     text: &str,
     reading: &Reading,
-    results: &Results,
+    run: Option<&Run>,
     page: Option<&ShellCommand>,
 ) -> (Outcome, Comparison) {
+    let none = Results::default();
+    let results = run.map_or(&none, |run| &*run.results);
+    let has_succeeded = run.is_some_and(|it| it.state == RunState::Exited(0));
     let shown = page.map_or("", |it| &it.output);
     let first_lines = results.failures().iter().filter_map(|it| it.text.lines().next());
     let errors: Vec<&str> = first_lines.filter(|it| reading.output.contains(it)).collect();
@@ -69,6 +73,14 @@ fn judge(
         && lines::has(text, &["can-i", "diff"]);
     let outcome = match reading.outcome.unwrap_or(Outcome::Stopped) {
         Outcome::Failed(1) if is_answer && !reading.output.is_empty() => Outcome::Done,
+        // A step such as `apt-get update` was assumed to succeed, and the page shows this result.
+        Outcome::NotSimulated
+            if has_succeeded
+                && !shown.trim().is_empty()
+                && compare(shown, &reading.output, false) == Comparison::Agrees =>
+        {
+            Outcome::Done
+        }
         // A pipe has the exit code of its last program.
         Outcome::Done
             if !errors.is_empty()
@@ -148,9 +160,10 @@ impl Runner {
             let Some(end) = entry.end.as_ref().filter(|_| entry.review.is_none()) else { continue };
             let Some(block) = self.block_of(entry.key) else { continue };
             let none = Results::default();
-            let results = entry.terminal_run(session).map_or(&none, |run| &*run.results);
+            let run = entry.terminal_run(session);
+            let results = run.map_or(&none, |run| &*run.results);
             let (outcome, comparison) =
-                judge(&entry.text, &end.reading, results, self.command_of(entry));
+                judge(&entry.text, &end.reading, run, self.command_of(entry));
             let shell = entry.shell(session).filter(|_| !entry.is_in_container);
             let is_on_workstation = shell.is_some_and(|it| it.login().is_none());
             let mut review = Review { outcome, comparison, is_on_workstation, offers: Vec::new() };

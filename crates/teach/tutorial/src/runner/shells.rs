@@ -3,7 +3,7 @@
 //! Seven commands can stream at once. An eighth stops the oldest, and a `port-forward` last.
 
 use orrery_cluster::{Command, Session};
-use orrery_terminal::{ShellAction, ShellView};
+use orrery_terminal::{ShellAction, ShellView, Terminal};
 
 use super::steps::{Place, Step};
 use super::{Entry, Outcome, Runner, lines, pod_kubectl};
@@ -22,8 +22,11 @@ pub(super) fn execute_in(number: u8, command: Command, session: &mut Session) {
     select(selected, session);
 }
 
-fn last_start(shell: &ShellView<'_>) -> Option<orrery_cluster::Time> {
-    shell.last_command().map(|it| it.started)
+/// Returns the shell that is closed if another is needed and all are open.
+pub(super) fn least_needed(terminal: &Terminal) -> Option<ShellView<'_>> {
+    let last_start = |shell: &ShellView<'_>| shell.last_command().map(|it| it.started);
+    let others = terminal.shells().filter(|it| it.number() != terminal.selected().number());
+    others.min_by_key(|it| (it.is_serving(), it.is_occupied(), last_start(it)))
 }
 
 impl Runner {
@@ -83,9 +86,7 @@ impl Runner {
     /// Goes on in a copy of the selected shell. If all are open, the least needed one is closed.
     pub(super) fn open_copy(&mut self, session: &mut Session) {
         let terminal = session.cluster().terminal();
-        let others = terminal.shells().filter(|it| it.number() != terminal.selected().number());
-        let spare = others.min_by_key(|it| (it.is_serving(), it.is_occupied(), last_start(it)));
-        if let Some(spare) = spare.filter(|_| terminal.unused_shell().is_none()) {
+        if let Some(spare) = least_needed(terminal).filter(|_| terminal.unused_shell().is_none()) {
             let number = spare.number();
             self.interrupt_shell(number, session);
             session.execute(Command::Shell(ShellAction::Close(number)));

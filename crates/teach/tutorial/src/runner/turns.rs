@@ -290,9 +290,10 @@ impl Runner {
         let Some(step) = job.steps[..job.started].last().filter(|_| is_last) else {
             return Next::Phase(Phase::New);
         };
-        if self.entries.last().is_some_and(|it| self.alternative_to(it, session).is_some()) {
-            let other = step.index.map(|index| index + 1);
-            job.steps.retain(|it| it.index != other);
+        if let Some(other) = self.entries.last().and_then(|it| self.alternative_to(it, session)) {
+            let first = step.index.unwrap_or_default() + 1;
+            let skipped = first..first + other.len();
+            job.steps.retain(|it| it.index.is_none_or(|index| !skipped.contains(&index)));
             self.entries
                 .last_mut()
                 .into_iter()

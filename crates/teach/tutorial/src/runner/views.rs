@@ -8,7 +8,7 @@ use orrery_view::tutorial::{BlockState, BlockView};
 use super::entry::{Entry, OUTPUT_MAX, Outcome, cut};
 use super::steps::Place;
 use super::turns::Question;
-use super::{Runner, lines};
+use super::{Remedy, Runner, lines};
 use crate::kind::API_VERSION;
 use crate::{Comparison, Plan, placeholder};
 
@@ -201,7 +201,13 @@ impl Runner {
             view.output += &reading.output;
             is_cut |= cut(&mut view.output) || reading.is_cut;
             let outcome = entry.past_review(session).map(|it| it.outcome).or(reading.outcome);
-            view.notes.extend(entry.remedies.iter().map(|it| in_both(it.message())));
+            for remedy in &entry.remedies {
+                let note = in_both(remedy.message());
+                view.notes.extend((!view.notes.contains(&note)).then_some(note));
+                if let Remedy::Repair(repair) = remedy {
+                    view.changes.extend(repair.lines());
+                }
+            }
             view.notes.extend(note(entry, outcome, session).map(in_both));
             if self.lists_differences {
                 view.notes.extend(difference(entry, session).map(in_both));

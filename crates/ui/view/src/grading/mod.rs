@@ -86,6 +86,8 @@ pub enum TaskState {
     Shown,
     Unsolved,
     Solved,
+    /// A lab's check needs something that the simulation lacks.
+    Undecided,
 }
 
 /// The reason why a hand-in, or every hand-in, has no grades.
@@ -157,11 +159,12 @@ impl GradeRow {
         Self { learner: String::new(), source: source.to_owned(), grades: Err(error) }
     }
 
-    /// Returns the mean credit of the tasks, from 0 to 100.
+    /// Returns the mean credit of the tasks that could be judged, from 0 to 100.
     pub fn percent(&self) -> Option<u8> {
-        let grades = self.grades.as_ref().ok()?;
-        let sum: usize = grades.iter().map(|grade| usize::from(grade.percent)).sum();
-        sum.checked_div(grades.len()).map(|mean| mean as u8)
+        let judged =
+            self.grades.as_ref().ok()?.iter().filter(|it| it.state != TaskState::Undecided);
+        let sum: usize = judged.clone().map(|grade| usize::from(grade.percent)).sum();
+        sum.checked_div(judged.count()).map(|mean| mean as u8)
     }
 }
 

@@ -1,9 +1,12 @@
 //! A reader takes a lab. A model wrote the labs and the expectations.
 
 use orrery_view::download::DownloadFailure;
+use orrery_view::grading::{GradeError, HandIn, TaskState};
+use orrery_view::node::ComponentState;
 use orrery_view::tutorial::{LabAction, Source};
 
 use super::*;
+use crate::teaching::Teaching;
 
 const INDEX: &str = r#"{"title": "Tea", "backend": {"imageid": "kubernetes-kubeadm-1node"}, "details": {
   "intro": {"background": "setup.sh", "foreground": "wait.sh"},
@@ -77,6 +80,66 @@ fn assert_resumes(saved: String) {
 }
 
 #[test]
+fn a_hand_in_is_graded_by_the_teacher_s_check_and_not_by_its_claims() {
+    let mut reader = open_lab(None, SETUP);
+    let key = reader.lab.at("grader").text().to_owned();
+    let hand_in = |reader: &Reader| {
+        let named = Workspace { learner: "Kim".into(), ..Workspace::default() };
+        reader.host.save(&named, OpenAt::Current).script
+    };
+    let grade = |key: &str, text: String| {
+        let hand_in = HandIn { source: String::new(), text };
+        let row = Teaching::default().grade(key.to_owned(), &[], &hand_in).unwrap();
+        assert_eq!(row.learner, "Kim");
+        row.grades.map(|all| all[0].state)
+    };
+    assert_eq!(grade(&key, hand_in(&reader)), Ok(TaskState::NotReached));
+    reader.in_lab(LabAction::Show(1));
+    reader.in_lab(LabAction::Check);
+    let forged = hand_in(&reader).replace(" code=1", " code=0");
+    assert_eq!(grade(&key, forged), Ok(TaskState::Unsolved));
+
+    reader.run(0);
+    assert_eq!(grade(&key, hand_in(&reader)), Ok(TaskState::Solved));
+    reader.in_lab(LabAction::Check);
+    reader.send(Intent::Type("kubectl delete pod tea".into()));
+    reader.wait(40);
+    assert_eq!(grade(&key, hand_in(&reader)), Ok(TaskState::Solved), "later steps may clean up");
+    let with_python = key.replace("check=echo", "check=python3");
+    assert_eq!(grade(&with_python, hand_in(&reader)), Ok(TaskState::Undecided));
+    let other = grade(&key.replace("title=Tea", "title=Rice"), hand_in(&reader));
+    assert!(matches!(other, Err(GradeError::OtherLesson(_))), "{other:?}");
+
+    let opened = open_lab(Some(hand_in(&reader)), SETUP);
+    assert!(opened.lab.at("grader").is_null(), "a hand-in brings no copy of the lab");
+}
+
+#[test]
+fn a_lab_s_session_has_the_same_record_after_a_seek_and_a_replay() {
+    let mut reader = open_lab(None, SETUP);
+    reader.in_lab(LabAction::Show(1));
+    reader.run(0);
+    reader.in_lab(LabAction::Check);
+    let hash = reader.host.session.cluster().record_hash();
+    let saved = reader.host.save(&Workspace::default(), OpenAt::Resume).hash;
+    assert_eq!(Reader::without_page(Some(saved)).host.session.cluster().record_hash(), hash);
+    let session = &mut reader.host.session;
+    session.seek_position(100);
+    session.seek_head();
+    session.settle();
+    assert_eq!(session.cluster().record_hash(), hash);
+}
+
+#[test]
+fn the_only_node_of_a_lab_has_a_kubelet_on_the_map() {
+    let reader = open_lab(None, "kubectl create deploy a --image=nginx; touch /tmp/ready");
+    let master = reader.host.pictures.current().masters.values().next().unwrap();
+    let node = master.as_worker.as_ref().unwrap();
+    assert_eq!(node.components.as_ref().unwrap().states, [ComponentState::Running; 3]);
+    assert!(node.cpu.used() > 0 && node.cpu.used() < node.cpu.capacity, "{node:?}");
+}
+
+#[test]
 fn a_stored_sample_opens_at_its_step() {
     assert_resumes(include_str!("saved-lab.link").trim().to_owned());
 }
@@ -86,7 +149,8 @@ fn a_failed_download_ends_the_set_up_and_can_be_skipped() {
     let setup = format!("set -e\ncurl -sfO https://example.org/tool.tgz\n{SETUP}");
     let mut reader = open_lab(None, &setup);
     let decline = |reader: &mut Reader| {
-        let url = reader.download.take().unwrap().url;
+        let DownloadRequest { url, is_for_script, .. } = reader.download.take().unwrap();
+        assert!(is_for_script);
         reader.send(Intent::Downloaded { url, result: Err(DownloadFailure::Declined) });
     };
     decline(&mut reader);

@@ -148,10 +148,12 @@ fn a_removed_version_is_repaired_and_the_change_stays_in_view() {
     let repaired = reader.choose(0, 0);
     check(&repaired, Done, "role.rbac.authorization.k8s.io/a created");
     let group = "apiVersion: rbac.authorization.k8s.io";
-    assert_eq!(
-        repaired.notes[0][0],
-        format!("Orrery changed a.yaml:\n- {group}/v1beta1\n+ {group}/v1")
-    );
+    assert_eq!(repaired.notes[0][0], "Orrery changed a.yaml:");
+    let [line] = &repaired.changes[..] else { panic!("{repaired:#?}") };
+    assert_eq!((line.number, &line.old), (Some(2), &format!("{group}/v1beta1")));
+    assert_eq!(line.new, format!("{group}/v1"));
+    assert!(line.reason[0].contains("v1beta1"), "{line:?}");
+    assert_eq!(reader.reload(page("", &[old])).blocks[&0].changes, repaired.changes);
 }
 
 #[test]
@@ -189,4 +191,57 @@ fn a_removed_flag_can_be_dropped() {
     let view = reader.choose(0, 0);
     check(&view, Done, "pod/a created");
     assert_eq!(view.notes[0][0], "Orrery ran: kubectl run a --image=nginx -l side=front");
+}
+
+#[test]
+fn a_call_from_a_pod_that_did_not_open_keeps_that_pod_s_labels() {
+    let open = "kubectl run a --rm -it --image=alpine --labels side=front --generator=run-pod/v1";
+    let call = format!("{open}\nwget -qO- -T 2 http://store");
+    let serve = "kubectl run store --image=nginx --port=80 --expose";
+    let mut reader = Reader::new(&[serve, &call]);
+    reader.run(0);
+    let failed = reader.run(1);
+    let toolbox = "netshoot --labels side=front -- wget";
+    assert!(failed.notes.iter().any(|it| it[0].contains(toolbox)), "{failed:#?}");
+    reader.choose(1, 0);
+    reader.wait(20);
+    assert!(reader.blocks[&1].output.contains("Welcome to nginx"), "{:#?}", reader.blocks[&1]);
+}
+
+#[test]
+fn another_way_that_begins_with_a_file_is_left_out_whole_and_offered_once() {
+    let other = "cat > a.yaml <<EOF\n{apiVersion: v1, kind: Namespace, metadata: {name: b}}\nEOF";
+    let text = format!("kubectl create ns a\n# or\n{other}\nkubectl create -f a.yaml");
+    let mut reader = Reader::new(&[&text]);
+    let view = reader.run(0);
+    assert_eq!((view.state, view.output.as_str()), (Done, "namespace/a created\n"));
+    assert!(view.notes[0][0].ends_with("kubectl create -f a.yaml"), "{view:#?}");
+    let view = reader.choose(0, 0);
+    check(&view, Done, "namespace/b created");
+    assert!(view.choices.is_empty(), "{view:#?}");
+}
+
+#[test]
+fn a_folder_that_a_site_cannot_list_is_explained() {
+    let files = Some(orrery_view::tutorial::Folder::default());
+    let page = TutorialPage { files, ..page("", &["kubectl apply -f extra/"]) };
+    let mut reader = Reader::open(None, page);
+    reader.run(0);
+    while let Some(path) = reader.wanted.pop() {
+        reader.act(TutorialAction::Supply { path, text: None });
+    }
+    let view = &reader.blocks[&0];
+    assert!(
+        view.notes.iter().any(|it| it[0].contains("no list of the files in extra/")),
+        "{view:#?}"
+    );
+}
+
+#[test]
+fn an_assumed_installation_passes_if_the_page_shows_the_result() {
+    let command = "$ kubectl exec box -- sh -c 'apt-get update > /dev/null; echo ready'";
+    let mut reader =
+        Reader::new(&[POD, &format!("{command}\nready"), &format!("{command}\nother")]);
+    reader.run(0);
+    assert_eq!([reader.run(1).state, reader.run(2).state], [Done, NotSimulated]);
 }

@@ -100,3 +100,18 @@ fn the_cluster_counts_as_booting_during_its_set_up() {
     reader.run(0);
     assert!(!reader.host.clock().booting);
 }
+
+#[test]
+fn kind_s_cluster_replaces_an_unchanged_one_and_is_saved() {
+    let config = "echo '{kind: Cluster, nodes: [{}, {role: worker, extraPortMappings: \
+        [{containerPort: 80, hostPort: 8080}]}]}' > kind.yaml";
+    let create = "kind create cluster --config kind.yaml\nkubectl get nodes -o name";
+    let texts = [config, create, "kubectl get node kind-worker"];
+    let mut reader = Reader::new(&texts);
+    reader.run(0);
+    check(&reader.run(1), Done, "node/kind-control-plane\nnode/kind-worker\n");
+    let mut again = reader.reload(page("", &texts));
+    assert_eq!(again.states(), [Done, Done, Idle]);
+    check(&again.run(2), Done, "Ready");
+    assert_eq!(again.host.session.cluster().config().workers[0].ports, [(8080, 80)]);
+}

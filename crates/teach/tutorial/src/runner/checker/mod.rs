@@ -148,6 +148,9 @@ impl Checker {
             if self.session.play(next_turn, TURN_EVENTS_MAX) == TURN_EVENTS_MAX {
                 self.stop_spinning();
             }
+            if let Some(session) = self.session.on_wanted_cluster() {
+                self.session = session;
+            }
         }
         assumed
     }

@@ -68,9 +68,10 @@ fn run_of(number: Option<u64>, session: &Session) -> Option<&Run> {
     session.cluster().terminal().runs().get(number?)
 }
 
-/// Returns the exit code of a run, or `None` while it runs. No run at all counts as a success.
+/// Returns the exit code of a run, or `None` while it runs. A part without that script has
+/// succeeded.
 fn exit_of(number: Option<u64>, session: &Session) -> Option<i32> {
-    let Some(run) = run_of(number, session) else { return Some(0) };
+    let Some(run) = run_of(number, session) else { return Some(number.map_or(0, |_| INTERRUPTED)) };
     let terminal = session.cluster().terminal();
     match run.state {
         RunState::Exited(code) => Some(code),
@@ -97,7 +98,8 @@ impl Attempt {
     pub(super) fn follow(&mut self, session: &mut Session) -> bool {
         let now = session.cluster().now();
         let is_check = matches!(self.task, Task::Check(_));
-        // A script that serves a port no longer blocks its shell, but has given no verdict yet.
+        // A script that serves a port no longer blocks its shell. A set-up has then done all that
+        // it will, but a check has given no verdict yet.
         let is_running = |run: &Run| run.state == RunState::Running;
         let is_undecided = is_check && run_of(self.hidden, session).is_some_and(is_running);
         let hidden = exit_of(self.hidden, session).filter(|_| !is_undecided);
@@ -113,7 +115,9 @@ impl Attempt {
         let runs = || [self.hidden, self.typed].into_iter().filter_map(|it| run_of(it, session));
         let printed: String = runs().map(|it| session.cluster().terminal().output_of(it)).collect();
         let mut output = without_escapes(&printed).into_owned();
-        cut(&mut output);
+        if cut(&mut output) {
+            output.insert_str(0, "…\n");
+        }
         let mut report = Report {
             code: failure.or(hidden.and(typed)),
             refusal: runs().find_map(|run| Refusal::of(&run.results)),

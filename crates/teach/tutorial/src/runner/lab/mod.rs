@@ -1,10 +1,12 @@
 //! Runs a lab's own scripts, before and between the blocks of its parts.
 //!
 //! Each run of a script is an `attempt`. `scripts` starts it, and `view` describes the lab.
+//! `grading` runs a teacher's checks on a hand-in.
 //!
 //! Invariant: a part's set-up runs once on each branch, and before any of the part's blocks.
 
 mod attempt;
+mod grading;
 mod scripts;
 mod view;
 
@@ -20,6 +22,7 @@ use crate::lab::Lab;
 use attempt::Attempt;
 
 pub use attempt::Report;
+pub use grading::{LabGrader, lab_of};
 pub(super) use scripts::purpose_of;
 pub use view::{CheckState, LabView, Notice};
 

@@ -11,7 +11,7 @@ use super::Task;
 use super::attempt::Attempt;
 use crate::lab::{Lab, Platform};
 use crate::runner::entry::Anchor;
-use crate::runner::shells::execute_in;
+use crate::runner::shells::{execute_in, least_needed};
 use crate::text::patterns;
 
 /// The folder of the scripts on the machine.
@@ -31,9 +31,7 @@ pub(super) fn start(task: Task, lab: &Lab, is_lenient: bool, session: &mut Sessi
     };
     let (name, hidden, typed) = match task {
         Task::Upload => ("upload".to_owned(), upload(lab, session), String::new()),
-        Task::Check(part) => {
-            (format!("check-{part}"), lab.parts[part].check.clone(), String::new())
-        }
+        Task::Check(part) => return start_check(part, &lab.parts[part].check, home, session),
         Task::Prepare(part) => {
             let scripts = &lab.parts[part];
             (format!("setup-{part}"), tolerant(&scripts.background), tolerant(&scripts.foreground))
@@ -51,6 +49,24 @@ pub(super) fn start(task: Task, lab: &Lab, is_lenient: bool, session: &mut Sessi
     }
     attempt.at = Anchor::latest(session);
     attempt
+}
+
+pub(super) fn start_check(part: usize, script: &str, home: &str, session: &mut Session) -> Attempt {
+    let path = save(&check_name(part), script.to_owned(), home, session);
+    let mut attempt = Attempt::new(Task::Check(part));
+    attempt.hidden = Some(run_hidden(&path, home, session));
+    attempt.at = Anchor::latest(session);
+    attempt
+}
+
+fn check_name(part: usize) -> String {
+    format!("check-{part}")
+}
+
+/// Returns whether a command is the first of those that start the check of a part.
+pub(super) fn starts_check(command: &Command, part: usize) -> bool {
+    let path = format!("{FOLDER}/{}.sh", check_name(part));
+    matches!(command, Command::Write { name, .. } if name.ends_with(&path))
 }
 
 /// Returns what a line did, if it starts one of a lab's scripts.
@@ -91,12 +107,12 @@ fn upload(lab: &Lab, session: &mut Session) -> String {
     lines.join("\n")
 }
 
-/// Runs a script in the last shell that is unused, and returns the number of its run.
+/// Runs a script in the last shell that is unused, or else in place of the least needed one.
+/// Returns the number of its run.
 fn run_hidden(path: &str, home: &str, session: &mut Session) -> u64 {
     let terminal = session.cluster().terminal();
     let is_unused = |number: &u8| terminal.shell(*number).is_none();
-    let is_spare = |it: &ShellView<'_>| it.number() != terminal.selected().number();
-    let spare = || terminal.shells().filter(is_spare).last().map(ShellView::number);
+    let spare = || least_needed(terminal).map(ShellView::number);
     let number = (1..=SHELLS_MAX).rev().find(is_unused).or_else(spare).unwrap_or(SHELLS_MAX);
     if terminal.shell(number).is_some() {
         session.execute(Command::Shell(ShellAction::Close(number)));

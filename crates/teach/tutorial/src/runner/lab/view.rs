@@ -99,7 +99,8 @@ impl Report {
             (Some(Refusal::Download(url)), _) => texts::check_needs_download(url),
             (Some(Refusal::NotSimulated(what)), _) => texts::check_not_simulated(what),
             (None, Some(0)) => texts::PASSED.into(),
-            (None, Some(code)) => texts::check_failed(code),
+            (None, Some(code)) if self.output.trim().is_empty() => texts::check_failed(code),
+            (None, Some(_)) => texts::NOT_YET.into(),
             (None, None) => texts::check_timed_out(CHECK_TIME.as_secs()),
         })
     }
