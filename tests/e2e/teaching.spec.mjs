@@ -31,6 +31,10 @@ function attempt(lesson, { name, command, met }, finish) {
     await advance(page, uiText.en);
     await run(page, command);
     await page.locator(".player__check--met").nth(met - 1).waitFor();
+    // Another tab has none of this one's sessionStorage.
+    await page.addInitScript(() => sessionStorage.clear());
+    await page.reload();
+    await page.locator(".player__check--met").nth(met - 1).waitFor();
     await page.locator("#hand-in").click();
     await page.keyboard.insertText(name);
     return finish(page);

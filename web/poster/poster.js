@@ -199,7 +199,8 @@
   function storedState() {
     const settings = ["view", "seed", "masters", "members", "scene"].map((key) => query.get(key) ?? "");
     try {
-      return sessionStorage.getItem(`orrery.embed ${settings.join(" ")} ${hash}`)?.split(" ")[0];
+      const key = `orrery.embed ${settings.join(" ")} ${hash}`;
+      return (sessionStorage.getItem(key) ?? localStorage.getItem(key))?.split(" ")[0];
     } catch {
       // A sandboxed frame has no storage.
       return undefined;

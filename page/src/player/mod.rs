@@ -186,7 +186,7 @@ pub fn Player() -> impl IntoView {
             {head::learner(cx)}
             <div class="player__body" tabindex="0" aria-live=move || is_narrated().then_some("polite")>
                 <ol class="player__steps" hidden=move || state.position.get().1 == 1>{earlier}</ol>
-                <h3 id="player-heading" tabindex="-1">{heading}</h3>
+                <h3 id="player-heading" tabindex="-1" aria-level=crate::embed::is_figure().then_some("2")>{heading}</h3>
                 {move || step::step(cx, state)}
             </div>
             {move || step::question(cx, state)}

@@ -1,4 +1,5 @@
-//! Keeps a reader's work in an embed across a reload, in the tab's storage.
+//! Keeps a reader's work in an embed across a reload, in the tab's storage. Work on a lesson's
+//! tasks is on the device too, so that it outlasts the tab.
 //!
 //! Invariant: a cluster that the host page drives is not kept, because the host would repeat its
 //! commands on it.
@@ -10,13 +11,17 @@ use leptos::prelude::*;
 use super::Workspace;
 use super::WorkspaceContext;
 use super::open::OnOpened;
-use crate::storage::{TAB, new_session};
+use crate::storage::{DEVICE, TAB, new_session};
 use crate::url;
 use orrery_i18n::embed as texts;
 use orrery_view::player::Outcome;
 
 /// The stored state of a reader who has only stepped through a recording. The step follows it.
 const RECORDED: &str = "step";
+
+/// The key for the names of the lessons on the device, the latest last, one on each line.
+const LESSONS: &str = "embeds";
+const LESSONS_MAX: usize = 10;
 
 /// Who has acted on an embed's cluster. A later variant overrides an earlier one.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -33,6 +38,23 @@ fn storage_name() -> String {
     format!("embed {settings} {hash}")
 }
 
+fn find(name: &str) -> Option<String> {
+    TAB.find(name).or_else(|| DEVICE.find(name))
+}
+
+fn forget(name: &str) {
+    TAB.remove(name);
+    DEVICE.remove(name);
+}
+
+/// Stores a lesson's work on the device, in place of the oldest. Returns whether that succeeded.
+fn keep_on_device(name: &str, work: &str) -> bool {
+    let listed = DEVICE.find(LESSONS).unwrap_or_default();
+    let mut names: Vec<&str> = listed.lines().filter(|it| *it != name).chain([name]).collect();
+    names.drain(..names.len().saturating_sub(LESSONS_MAX)).for_each(|old| DEVICE.remove(old));
+    DEVICE.put(LESSONS, &names.join("\n")) && DEVICE.put(name, work)
+}
+
 /// Returns whether an embed stores its reader's work. A tutorial's script stores its cluster.
 fn resumes() -> bool {
     url::param("resume") != "0" && url::param("tutorial") != "1"
@@ -40,7 +62,7 @@ fn resumes() -> bool {
 
 /// Returns whether the page is an embed whose reader has left nothing that a recording lacks.
 pub fn may_play_recording(cx: WorkspaceContext) -> bool {
-    let stored = || TAB.find(&storage_name()).filter(|_| resumes());
+    let stored = || find(&storage_name()).filter(|_| resumes());
     cx.mode.is_embed() && stored().is_none_or(|stored| stored.starts_with(RECORDED))
 }
 
@@ -48,7 +70,7 @@ impl Workspace {
     pub fn note_driver(self, driver: Driver) {
         self.driver.update_value(|known| *known = driver.max(*known));
         if driver == Driver::Host {
-            TAB.remove(&self.embed_name.get_value());
+            forget(&self.embed_name.get_value());
         }
     }
 
@@ -58,9 +80,9 @@ impl Workspace {
             return self.open_link(url::param("step"));
         }
         self.embed_name.set_value(storage_name());
-        let stored = TAB.find(&self.embed_name.get_value()).unwrap_or_default();
+        let stored = find(&self.embed_name.get_value()).unwrap_or_default();
         // If the document cannot be opened, the next reload starts afresh.
-        TAB.remove(&self.embed_name.get_value());
+        forget(&self.embed_name.get_value());
         match stored.split_once(' ') {
             Some((RECORDED, step)) => {
                 self.note_driver(Driver::Reader);
@@ -77,9 +99,15 @@ impl Workspace {
         for event in ["pointerup", "keyup"] {
             self.listen(event, |workspace| workspace.note_driver(Driver::Reader));
         }
-        for event in ["beforeunload", "pagehide", "visibilitychange"] {
-            self.listen(event, Self::store_work);
+        for event in ["pagehide", "visibilitychange"] {
+            self.listen(event, |workspace| _ = workspace.store_work());
         }
+        crate::dom::listen("beforeunload", move |event: web_sys::Event| {
+            if !self.store_work() {
+                // The browser then asks whether to leave.
+                event.prevent_default();
+            }
+        });
     }
 
     /// Opens the document in the URL, which a recording may already show, at a lesson's `step`.
@@ -93,17 +121,21 @@ impl Workspace {
         }
     }
 
-    fn store_work(self) {
+    /// Returns false if work on a lesson's tasks would be lost with the tab.
+    fn store_work(self) -> bool {
         if self.driver.get_value() != Driver::Reader {
-            return;
+            return true;
         }
+        let name = self.embed_name.get_value();
         if let Some(step) = self.recorded_step() {
-            TAB.put(&self.embed_name.get_value(), &format!("{RECORDED} {step}"));
+            TAB.put(&name, &format!("{RECORDED} {step}"));
         }
-        let Some(saved) = self.saveable_document() else { return };
-        let outcome = self.cx.store.interactive.with_untracked(|view| view.as_ref()?.outcome);
-        let state = if outcome == Some(Outcome::Solved) { "solved" } else { "begun" };
-        TAB.put(&self.embed_name.get_value(), &format!("{state} {}", saved.hash));
+        let Some(saved) = self.saveable_document() else { return true };
+        let lesson = self.cx.store.interactive.get_untracked();
+        let is_solved = lesson.as_ref().is_some_and(|it| it.outcome == Some(Outcome::Solved));
+        let work = format!("{} {}", if is_solved { "solved" } else { "begun" }, saved.hash);
+        TAB.put(&name, &work);
+        !lesson.is_some_and(|it| it.is_graded) || keep_on_device(&name, &work)
     }
 
     fn offer_start_over(self) {
