@@ -95,6 +95,7 @@ fn an_error_names_its_line() {
         ("---\nseeds: 1", "3: only image profiles may share"),
         ("---\napiVersion: orrery.sim/v1\nkind: Config", "4:7: kind: expected \"ImageProfile\""),
         ("seeds: 0", "2: "),
+        ("assumptions:\n\tdelay: 1s", "3: This line is indented with a tab."),
         ("seeds: a: b", "2: mapping values"),
     ] {
         let text = format!("zones: 2\n{text}\n");

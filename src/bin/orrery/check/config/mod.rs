@@ -14,6 +14,7 @@ use crate::args::{self, Command};
 use clap::{ArgMatches, Args};
 use orrery::manifest::{Document, read};
 use orrery_images::profile::Profiles;
+use orrery_load::input::paste_error;
 use orrery_repository::files::{self, name};
 use orrery_repository::settings::{FILE, Settings, is_settings};
 use orrery_repository::{Declared, Values};
@@ -97,7 +98,9 @@ fn load(path: &Path) -> Result<Config, String> {
     let text = files::text(path).map_err(|error| format!("{file}: {error}"))?;
     let (documents, error) = read(&text);
     if let Some(error) = error {
-        return Err(format!("{file}:{}: {}", error.at.from.line, error.problem));
+        let problem = format!("{file}:{}: {}", error.at.from.line, error.problem);
+        let source = Source::new(file, text);
+        return Err(paste_error(&source).map_or(problem, |it| it.to_string()));
     }
     let others: Vec<&Document> = documents.iter().filter(|it| !it.is_profile()).collect();
     let mut config = match others[..] {
