@@ -12,6 +12,8 @@ use serde_json::Value;
 
 use orrery_testkit::recordings;
 
+use crate::helpers::{run, run_script};
+
 /// Expected differences, as (object prefix, field path prefix, reason).
 const KNOWN_DIFFERENCES: [(&str, &str, &str); 8] = [
     (
@@ -128,4 +130,13 @@ fn bootstrap_objects_match_the_recording() {
         }
     }
     assert!(failures.is_empty(), "{}", failures.join("\n"));
+}
+
+/// A known failure, which docs/reference/limits.md lists.
+#[test]
+#[should_panic(expected = "kube-dns has no endpoints")]
+fn dns_has_its_endpoints_after_the_warm_up() {
+    let mut session = run_script("cluster killercoda-1\n");
+    let slices = run(&mut session, "kubectl get endpointslices -n kube-system");
+    assert!(!slices.contains("<unset>"), "kube-dns has no endpoints:\n{slices}");
 }
