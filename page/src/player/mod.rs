@@ -12,6 +12,7 @@ mod terms;
 
 use std::sync::Arc;
 
+use leptos::attr::custom::custom_attribute;
 use leptos::prelude::*;
 
 use crate::context::{context, feature_context};
@@ -174,6 +175,8 @@ pub fn Player() -> impl IntoView {
     let is_narrated = move || cx.store.interactive.with(Option::is_none);
     let is_asking =
         move || state.step.with(|it| Some(it.as_ref()?.phase)) == Some(Phase::Predicting);
+    // A figure has no title above its steps.
+    let level = custom_attribute("aria-level", crate::embed::is_figure().then_some("2"));
     view! {
         <section
             class="player"
@@ -186,7 +189,7 @@ pub fn Player() -> impl IntoView {
             {head::learner(cx)}
             <div class="player__body" tabindex="0" aria-live=move || is_narrated().then_some("polite")>
                 <ol class="player__steps" hidden=move || state.position.get().1 == 1>{earlier}</ol>
-                <h3 id="player-heading" tabindex="-1" aria-level=crate::embed::is_figure().then_some("2")>{heading}</h3>
+                <h3 id="player-heading" tabindex="-1" {..level}>{heading}</h3>
                 {move || step::step(cx, state)}
             </div>
             {move || step::question(cx, state)}
