@@ -88,6 +88,12 @@ fn copy_operand(call: &mut Call<'_>, from: &str, to: &str) -> bool {
             format!("cannot move '{from}' to a subdirectory of itself, '{to}'")
         }
         true if is_within => format!("cannot copy a directory, '{from}', into itself, '{to}'"),
+        false if to.ends_with('/') && moves => {
+            format!("cannot move '{from}' to '{to}': Not a directory")
+        }
+        false if to.ends_with('/') => {
+            format!("cannot create regular file '{to}': Not a directory")
+        }
         _ => return copy_tree(call, from, to, entry),
     };
     call.print_error(&refusal);

@@ -146,11 +146,12 @@ pub(crate) fn rm(call: &mut Call<'_>) -> ToolResult {
     for name in &args.operands {
         let path = call.path(name);
         let is_link = read_link(&*call.world, &path).is_some();
-        let found = call.world.entry(&path).map(|entry| entry.is_dir() && !is_link);
+        let found = call.entry(name, true).map(|entry| entry.is_dir() && !is_link);
         let removed = match found {
             Ok(true) if !recursive && args.has('d') => call.world.remove(&path),
             Ok(true) if !recursive => Err(FsError::IsDir),
-            Err(FsError::NotFound) if forced && !is_link => continue,
+            Err(FsError::NotFound | FsError::NotDir) if forced && !is_link => continue,
+            Err(FsError::NotDir) => Err(FsError::NotDir),
             _ => remove_all(call, &path),
         };
         if let Err(error) = removed {

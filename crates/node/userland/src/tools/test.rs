@@ -70,7 +70,7 @@ fn eval_primary(call: &Call<'_>, args: &[&str]) -> Result<bool, String> {
 }
 
 fn eval_unary(call: &Call<'_>, flag: &str, operand: &str) -> Result<bool, String> {
-    let entry = || call.world.entry(&call.path(operand)).ok();
+    let entry = || call.entry(operand, true).ok();
     let env = call.world.process_env();
     let may = |bit: u16| {
         entry().is_some_and(|entry| {

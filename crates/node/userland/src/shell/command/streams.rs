@@ -71,6 +71,7 @@ impl Process {
         let before = kernel.world.stat(&path);
         let created = match &before {
             Ok(entry) if entry.is_dir() => Err(FsError::IsDir),
+            _ if name.ends_with('/') => Err(FsError::IsDir),
             Ok(entry) if append => kernel.world.write(&path, entry.kind.clone()),
             _ => kernel.world.write(&path, FileKind::Text(Str::default())),
         };
