@@ -69,9 +69,9 @@ pub(super) fn all(cx: AppContext, name: &SmolStr, pods: Memo<Vec<PodId>>) -> Any
         let stored = pods.get().iter().filter_map(|id| store.pods.cell(id)).count();
         texts::own_pods(stored).text(cx.lang.get())
     });
-    let metered = move || {
+    let has_meters = move || {
         let is_asked = store.focus.with(|it| it.asks_for(focus::Part::Meters));
-        store.workers.cell(&name.get_value()).filter(|_| is_asked)
+        is_asked && store.workers.cell(&name.get_value()).is_some()
     };
     let on_menu =
         move |event: MouseEvent| open_context_menu(*cx, &event, &subject(), &name.get_value());
@@ -93,7 +93,7 @@ pub(super) fn all(cx: AppContext, name: &SmolStr, pods: Memo<Vec<PodId>>) -> Any
             <span class="app-node__port">{move || ports.get()}</span>
             {rate(cx, name.get_value())}
         </p>
-        {move || metered().map(|_| meters(cx.to(), name.get_value()))}
+        {move || has_meters().then(|| meters(cx.to(), name.get_value()))}
     }
     .into_any()
 }

@@ -13,7 +13,7 @@ use super::system_pods::SystemPodsToggle;
 use crate::derived::memo;
 use crate::pod_card::cube;
 use crate::store::ViewStore;
-use orrery_i18n::{map as texts, traffic};
+use orrery_i18n::{map as texts, pod_card, traffic};
 use orrery_view::pod::OwnerSlot;
 use orrery_view::rollout;
 use orrery_view::subject::Part;
@@ -46,11 +46,11 @@ pub(super) fn legend(cx: MapContext, scene: Scene) -> AnyView {
             entry(new, "waiting", texts::NOT_READY[lang]),
         ])
     };
-    let has_workers = move || cx.store.workers.len() > 0;
+    let title = move || if cx.store.workers.len() > 0 { &texts::WORKERS } else { &pod_card::NODE };
     view! {
         <div class="map__legend">
             <p class="map__title">
-                <b>{move || has_workers().then(|| texts::WORKERS[lang.get()])}</b>" "
+                <b>{move || title()[lang.get()]}</b>" "
                 <span>{move || texts::WORKERS_ROLE[lang.get()]}</span>
             </p>
             <ul class="map__key map__key--agents" aria-hidden="true">{Part::WORKER.map(agent)}</ul>

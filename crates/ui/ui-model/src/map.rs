@@ -43,7 +43,8 @@ impl HostState {
     }
 
     pub fn of_master(master: &MasterView) -> Self {
-        let is_notable = master.has_node && master.condition != NodeCondition::Ready;
+        let is_unwell = master.condition != NodeCondition::Ready;
+        let is_notable = master.has_node && (is_unwell || master.as_worker.is_some());
         let condition = is_notable.then_some(master.condition);
         Self { power: master.power, condition, ..Self::GONE }
     }
