@@ -132,7 +132,8 @@ fn bootstrap_objects_match_the_recording() {
     assert!(failures.is_empty(), "{}", failures.join("\n"));
 }
 
-/// A known failure, which docs/reference/limits.md lists.
+/// A known failure: the client's rate limit delays the controller manager's watches, so its
+/// EndpointSlice controller backs off for 32 s. Fixing that changes every record.
 #[test]
 #[should_panic(expected = "kube-dns has no endpoints")]
 fn dns_has_its_endpoints_after_the_warm_up() {

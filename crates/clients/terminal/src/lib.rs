@@ -361,8 +361,7 @@ impl Terminal {
     /// Runs processes, clients and queued lines until nothing is due, then sets the timer.
     fn run(&mut self, now: Time, out: &mut Out) {
         loop {
-            let running = self.machine.process_table().into_iter().filter(|it| it.env_id == 0);
-            self.world.running = running.collect();
+            self.list_processes();
             self.machine.run(&mut self.world);
             self.hold_launches(now, out);
             let is_busy = self.clients.reconcile(&mut self.machine, &mut self.world, out);

@@ -111,7 +111,8 @@ impl Terminal {
         let is_local = is_quoted
             || is_workstation_command(&line) && (remote_prompt.is_none() || self.names_file(&line));
         let shell = |client: &Client| Some((client.id, client.program.awaits_input()?));
-        let in_container = self.view(at).clients().filter(|_| !is_local).find_map(shell);
+        // Of several shells in containers, the latest one gets the input.
+        let in_container = self.view(at).clients().rev().filter(|_| !is_local).find_map(shell);
         let reader = self.machine.awaits_input(pid).filter(|_| !is_local);
         let is_idle = self.machine.is_idle(pid);
         match (in_container, reader) {
@@ -225,7 +226,7 @@ impl Terminal {
         if !is_idle && in_front.any(ends_by_itself) {
             return self.world.shells[at].screen.interrupted();
         }
-        let mut clients = self.clients.all.iter_mut().filter(|client| client.shell == at);
+        let mut clients = self.clients.all.iter_mut().rev().filter(|client| client.shell == at);
         let in_container = clients.find_map(|client| {
             let waits = client.program.awaits_input()?;
             let is_target = is_idle || front.contains(&client.id);

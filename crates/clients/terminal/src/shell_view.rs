@@ -19,7 +19,7 @@ impl<'a> ShellView<'a> {
         &self.terminal.world.shells[self.at]
     }
 
-    pub(crate) fn clients(self) -> impl Iterator<Item = &'a Client> {
+    pub(crate) fn clients(self) -> impl DoubleEndedIterator<Item = &'a Client> {
         self.terminal.clients.all.iter().filter(move |client| client.shell == self.at)
     }
 
@@ -80,7 +80,7 @@ impl<'a> ShellView<'a> {
 
     /// Returns the prompt of the program in a container that is waiting for input.
     pub fn container_prompt(self) -> Option<&'a Str> {
-        self.clients().find_map(|client| client.program.prompt())
+        self.clients().rev().find_map(|client| client.program.prompt())
     }
 
     /// Returns the prompt of the cluster machine that the user is logged in to, if any.

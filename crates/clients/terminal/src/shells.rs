@@ -192,6 +192,21 @@ impl Terminal {
         }
     }
 
+    /// Lists the workstation's processes. A shell runs its foreground command itself, so one that
+    /// serves a port is listed as that command, which another shell can then find and kill.
+    pub(crate) fn list_processes(&mut self) {
+        let mut running = self.machine.process_table();
+        running.retain(|it| it.env_id == 0);
+        let is_serving = |pid: u32| self.world.served.iter().any(|it| it.pid == pid);
+        for process in running.iter_mut().filter(|it| is_serving(it.id)) {
+            let shell = self.world.shells.iter().find(|it| it.pid == process.id);
+            if let Some(line) = shell.and_then(|it| it.current_command.clone()) {
+                process.command = line;
+            }
+        }
+        self.world.running = running;
+    }
+
     /// Returns the end of the latest command's head start, if that lies ahead.
     pub(crate) fn held_until(&self, now: Time) -> Option<Time> {
         let until = self.latest().last_command()?.started + HEAD_START;

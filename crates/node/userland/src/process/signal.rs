@@ -36,6 +36,13 @@ impl Process {
     /// handler, except `KILL`.
     pub(crate) fn handle_signal(&mut self, signal: &str, is_pid1: bool) {
         let killed = ExitStatus { code: 128 + signal_number(signal), is_oom_killed: false };
+        // A terminal's shell shares its ID with its foreground program, for which this is meant.
+        let is_terminal =
+            self.attachment.env_id == 0 && matches!(self.work.first(), Some(Work::AwaitScript));
+        let ends = matches!(signal, "HUP" | "INT" | "KILL" | "QUIT" | "TERM");
+        if ends && is_terminal && !is_pid1 && self.task == Some(Task::External) {
+            return self.finish(killed.code);
+        }
         if signal == "KILL" {
             self.exit_status = Some(killed);
             return;

@@ -12,7 +12,7 @@ use crate::process::{Kernel, Process, Task};
 use crate::tools::filter::part;
 use crate::{Flavour, Stream};
 use orrery_api::Str;
-use orrery_sim::{Duration, declined, wrap};
+use orrery_sim::{Duration, Time, declined, wrap};
 
 /// Programs that read to EOF before printing. They are OOM-killed on an endless file.
 const READ_TO_EOF: [&str; 5] = ["sort", "tac", "tail", "wc", "rev"];
@@ -200,6 +200,31 @@ impl Process {
             self.work.push(Work::Deadline(kernel.world.now() + length, code));
         }
         self.run_program(&owned(&args.operands[1..]), kernel);
+    }
+
+    /// Implements `time COMMAND`.
+    ///
+    /// Departure: it times a simple command, and so only the first one of a pipeline.
+    pub(super) fn run_timed(&mut self, argv: &[Str], kernel: &mut Kernel<'_>) {
+        if let Some(flag) = argv.first().filter(|it| it.starts_with('-')) {
+            self.print_error(kernel, declined!("time {flag} is not simulated"));
+            return self.finish(2);
+        }
+        self.shell.code = 0;
+        self.work.push(Work::ReportTime(kernel.world.now()));
+        self.work.push(Work::Commands([argv.to_vec()].into()));
+    }
+
+    pub(super) fn report_time(&mut self, start: Time, kernel: &mut Kernel<'_>) {
+        let elapsed = kernel.world.now().since(start);
+        let minutes = elapsed.as_secs() / 60;
+        let seconds = elapsed.as_secs() % 60;
+        let millis = elapsed.subsec_millis();
+        let real = match self.shell.dialect.is_bash() {
+            true => format!("\nreal\t{minutes}m{seconds}.{millis:03}s"),
+            false => format!("real\t{minutes}m {seconds}.{:02}s", millis / 10),
+        };
+        self.print(kernel, Stream::Err, &(real + "\nuser\tnot simulated\nsys\tnot simulated\n"));
     }
 
     /// Implements `watch [-tx] [-n SECONDS] COMMAND`: repeatedly clears the screen and runs it.

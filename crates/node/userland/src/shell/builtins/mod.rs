@@ -24,7 +24,7 @@ use orrery_sim::{Printout, declined, wrap};
 /// bash builtins whose effect could not be observed, such as that of completion.
 const NO_OPS: [&str; 6] = ["bind", "complete", "compopt", "disown", "enable", "hash"];
 /// bash builtins and keywords that say so when they are used.
-const NOT_SIMULATED: [&str; 5] = ["compgen", "coproc", "dirs", "getopts", "time"];
+const NOT_SIMULATED: [&str; 4] = ["compgen", "coproc", "dirs", "getopts"];
 
 /// Our own builtin, with which the script of a simulated tool declines something. It
 /// prints both arguments on stderr, and the second one declines.
@@ -163,6 +163,10 @@ impl Process {
             DECLINE if args.len() == 2 => {
                 let text = Printout::from(args[0].as_str()) + Printout::declined(args[1].as_str());
                 self.report(kernel, Stream::Err, &text);
+            }
+            "time" if self.shell.dialect != Dialect::Dash => {
+                self.run_timed(args, kernel);
+                return true;
             }
             _ if is_bash && NO_OPS.contains(&name) => {}
             _ if NOT_SIMULATED.contains(&name) => {

@@ -61,6 +61,8 @@ pub enum Work {
     LeaveRemote(Attachment, Str),
     /// The deadline for the work above it on the stack, and the exit code when it expires.
     Deadline(Time, i32),
+    /// Prints how long a command has taken since this time.
+    ReportTime(Time),
     /// Continues the programs that a tool has started.
     Batch(Box<Batch>),
     /// Defines an alias again when its replacement has run.
@@ -258,6 +260,7 @@ impl Process {
                 }
                 self.run_argv(&next, kernel);
             }
+            Work::ReportTime(start) => self.report_time(start, kernel),
             Work::Batch(batch) => self.continue_batch(batch, kernel),
             Work::ReadLines { text, has_prompted } => self.read_lines(text, has_prompted, kernel),
             Work::AwaitScript => self.await_script(kernel),
