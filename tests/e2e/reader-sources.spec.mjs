@@ -8,6 +8,7 @@ import { test } from "@playwright/test";
 import { inlineTokens, parse, plainText } from "../../web/manual/markdown.js";
 import { isNextPage, placeOf } from "../../web/reader/address.js";
 import { folderPage, labsPage } from "../../web/reader/lists.js";
+import { withoutPlatformSyntax } from "../../web/reader/platforms.js";
 import { loadPage } from "../../web/reader/source.js";
 import { readText, storeEdit, storedEdits } from "../../web/reader/store.js";
 
@@ -230,4 +231,11 @@ test("the edits that 0.11.0 stored still open", async () => {
   assert.equal(storedEdits().get(block), "kubectl get pods -o wide # 노드");
   storeEdit(block);
   assert.deepEqual([...storedEdits().values()], ["kubectl set image pod/tea tea=nginx:1.29"]);
+});
+
+test("a quiz of Katacoda lists its choices, and folds its answers", () => {
+  const source = ">>How many?<< \r\n( ) One\r\n(*) Two\r\n\r\n>>Which?<<\n=== web\n\n>>Do it.<<\n";
+  const fold = (answer) => `\n<details>\n\n- ${answer}\n\n</details>\n`;
+  const expected = `\n**How many?**\n\n- One\n- Two\n${fold("Two")}\n\n\n**Which?**\n\n${fold("web")}\n\n\n**Do it.**\n\n\n`;
+  assert.equal(withoutPlatformSyntax(source), expected);
 });

@@ -11,6 +11,7 @@ import { findCommands } from "./inline.js";
 import { LabFrame, placeBlocks } from "./lab.js";
 import { markNames } from "./names.js";
 import { foldDiagrams } from "./pictures.js";
+import { withoutPlatformSyntax } from "./platforms.js";
 import { renderInto } from "./render.js";
 import { confirm, isConfirmed, loadFolder, loadPage, storedListing } from "./source.js";
 import { Supplier } from "./supplier.js";
@@ -277,7 +278,7 @@ class Reader {
     if (before?.shown !== lab.shown) {
       setText(this.#problem, "");
       this.#host.replaceChildren(frame.head, this.#problem, frame.top);
-      const { article } = this.#addArticle(lab.markdown, lab.path);
+      const { article } = this.#addArticle(withoutPlatformSyntax(lab.markdown), lab.path);
       this.#blocks.attach(article, placeBlocks(article, lab.blocks), `${this.#base} ${lab.shown}`);
       foldDiagrams(article, this.#textAddress());
       this.#markNames(article);

@@ -72,6 +72,7 @@ export function placeImages(text, { owner, locate }) {
     Object.assign(image, { loading: "lazy", referrerPolicy: "no-referrer" });
     image.setAttribute("alt", image.alt);
     image.removeAttribute("src");
+    image.onerror = () => image.replaceWith(label);
     if (!url) {
       image.replaceWith(label);
     } else if (isOwn || (owner ? isConfirmed(consent) : isAllowedHere)) {

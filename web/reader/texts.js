@@ -37,6 +37,7 @@ const TEXTS = {
   important: ["Important", "중요"],
   warning: ["Warning", "경고"],
   caution: ["Caution", "주의"],
+  noPorts: ["not simulated: use curl in the terminal", "시뮬레이션 미지원: 터미널에서 curl을 사용하세요"],
   solution: ["Solution", "풀이"],
   files: ["Files", "파일"],
   labs: ["Labs", "실습"],
