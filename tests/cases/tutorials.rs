@@ -293,6 +293,7 @@ fn a_lab_says_why_it_is_not_whole() {
         ("set -e; wget https://example.org/a.tgz", solution, check, "lab: needs the internet"),
         ("true", "Create it. `kubectl get ns`{{exec}}", check, "lab: needs the reader"),
         ("true", solution, "python3 check.py; exit 0", "lab: not simulated; 0 of 1"),
+        ("true", solution, "/usr/bin/python3 check.py", "lab: not simulated; 0 of 1"),
         ("true", solution, "kubectl get namespace other", "lab: failed"),
         (pod, solution, serving, "Not yet. The check says:"),
         ("exit 3", solution, check, "A set-up script ended with exit code 3."),

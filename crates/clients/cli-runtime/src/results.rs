@@ -48,11 +48,18 @@ pub enum Effect {
     Refused(Box<Status>),
 }
 
-/// The last state in which `kubectl get`, `describe` or `wait` saw an object.
+/// The last state in which `kubectl get`, `describe`, `wait`, `exec` or `logs` saw an object.
 #[derive(Clone, Debug)]
 pub struct Read {
     pub command: &'static str,
     pub object: Object,
+}
+
+impl Read {
+    /// Returns whether the command reports on the object itself, and not on a container of it.
+    pub fn is_shown(&self) -> bool {
+        !matches!(self.command, "exec" | "logs")
+    }
 }
 
 /// A file whose objects kubectl was to apply, create, replace or delete. A dry run is none.

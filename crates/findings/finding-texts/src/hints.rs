@@ -123,6 +123,13 @@ crate::texts! {
         "{kind} {name}의 준비 상태는 가정한 결과입니다. {image} 이미지는 Orrery에 정보가 없어 모든 \
          프로브에 200으로 응답합니다. 응답 코드는 파드의 orrery.sim/status 어노테이션으로 지정할 \
          수 있습니다.";
+    unknown_files(image: &str) =
+        "Orrery does not know the image {image}. Its own files are missing here, and its tools may \
+         differ.",
+        "{image} 이미지는 Orrery에 정보가 없습니다. 이미지에 들어 있는 파일은 여기에 없고, 도구의 \
+         동작도 다를 수 있습니다.";
+    PARTIAL_LOG = "This log is partial. Orrery's control plane logs less than a real one.",
+        "이 로그는 일부입니다. Orrery의 컨트롤 플레인은 실제보다 로그를 적게 남깁니다.";
     misspelled_command(typed: &str, meant: &str) =
         "The shell has no command called {typed}. Did you mean {meant}?",
         "{typed} 명령은 없습니다. 혹시 {meant} 명령인가요?";

@@ -16,6 +16,9 @@ crate::texts! {
     several_skipped(first: usize, last: usize) =
         "Blocks {first} to {last} have not run yet.",
         "{first}~{last}번 블록을 아직 실행하지 않았습니다.";
+    may_follow_from(number: usize) =
+        "Block {number} could not run whole here, which may be the cause.",
+        "{number}번 블록을 여기에서 온전히 실행하지 못했습니다. 그 때문에 실패했을 수 있습니다.";
     RUN_EARLIER = "Run earlier blocks first", "앞 블록부터 실행";
     RUN_ONLY_THIS = "Run only this one", "이 블록만 실행";
     own_values(line: &str) =

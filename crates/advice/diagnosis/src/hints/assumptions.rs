@@ -7,9 +7,10 @@ use orrery_api::types::{Container, Pod};
 use orrery_api::{Object, Resource};
 use orrery_finding_texts::hints as texts;
 use orrery_images::behavior::Behavior;
-use orrery_images::{Decline, is_sidecar};
+use orrery_images::{Decline, ResolvedImage, is_sidecar};
 use orrery_lang::Message;
-use orrery_terminal::results::{Effect, Read, Results};
+use orrery_terminal::results::{Effect, Read};
+use orrery_terminal::{Run, RunState};
 
 use super::{HintKind, RunHint};
 use crate::{Context, assumed_probes, unsimulated};
@@ -21,14 +22,19 @@ const READS_MAX: usize = 10;
 /// The commands, besides those that create an object, in which the user states its fields.
 const EDITORS: [&str; 4] = ["apply", "edit", "patch", "replace"];
 
-pub(super) fn hints(ctx: Context<'_>, results: &Results) -> Vec<RunHint> {
+pub(super) fn hints(ctx: Context<'_>, run: &Run) -> Vec<RunHint> {
+    let results = &run.results;
     let writes = results.writes().iter().take(WRITES_MAX);
     let stated = writes.filter(|it| it.effect == Effect::Created || EDITORS.contains(&it.command));
     let objects = stated.filter_map(|write| write.object.as_ref());
     let ignored = objects.flat_map(|it| [ignored_fields(ctx, it), image_volume(it)]).flatten();
     let reads =
         results.reads().iter().filter(|it| it.command != "get" || has_succeeded(&it.object));
-    let shown = reads.take(READS_MAX).flat_map(|read| of_read(ctx, read));
+    let explain = |read: &Read| match read.is_shown() {
+        true => of_read(ctx, read),
+        false => Vec::from_iter(of_container(read, run)),
+    };
+    let shown = reads.take(READS_MAX).flat_map(explain);
     ignored.chain(shown).map(|text| RunHint::plain(HintKind::Assumption, &text)).collect()
 }
 
@@ -80,6 +86,19 @@ fn of_read(ctx: Context<'_>, Read { command, object }: &Read) -> Vec<Message> {
         found.extend(images.iter().map(text));
     }
     found
+}
+
+/// Names what a container lacks: part of a component's log, or an unknown image's files.
+fn of_container(Read { command, object }: &Read, run: &Run) -> Option<Message> {
+    let pod = object.get::<Pod>()?;
+    if *command == "logs" {
+        let is_component = object.meta().label("tier") == Some("control-plane");
+        return is_component.then(|| texts::PARTIAL_LOG.into());
+    }
+    let [container] = &pod.spec.containers[..] else { return None };
+    let has_failed = matches!(run.state, RunState::Exited(1..)) && pod.status.phase == "Running";
+    let is_unknown = ResolvedImage::of(container).base().is_none();
+    (has_failed && is_unknown).then(|| texts::unknown_files(&container.image))
 }
 
 /// Returns a pod that an object's good status rests on: itself, or one that it controls.

@@ -127,7 +127,7 @@ pub fn unprinted(cluster: &Cluster, run: &Run) -> Vec<RunHint> {
     let mut hints = distinct(slips::hints(ctx, run), HINTS_MAX);
     hints.extend(distinct(of_output(ctx, run), HINTS_MAX));
     hints.extend(distinct(surroundings::hints(ctx, run), HINTS_MAX));
-    hints.extend(distinct(assumptions::hints(ctx, &run.results), ASSUMPTIONS_MAX));
+    hints.extend(distinct(assumptions::hints(ctx, run), ASSUMPTIONS_MAX));
     hints.retain(|hint| hint.kind == HintKind::Slip || !is_drill_unsolved(cluster));
     hints
 }

@@ -14,7 +14,7 @@ use crate::step::CommandEnv;
 use crate::{flags, manifests, options};
 
 /// The commands whose purpose is the state of the objects that they read.
-const READERS: [&str; 3] = ["describe", "get", "wait"];
+const READERS: [&str; 5] = ["describe", "exec", "get", "logs", "wait"];
 /// The commands that write the objects of a file.
 const WRITERS: [&str; 4] = ["apply", "create", "delete", "replace"];
 /// The flags that choose another place for a file's objects, or only some of them.

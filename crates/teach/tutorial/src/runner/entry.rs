@@ -187,6 +187,10 @@ impl Entry {
             _ if self.text.ends_with('&') && self.age(session) < BACKGROUND => return None,
             RunState::Waiting => return None,
             RunState::Discarded | RunState::Interrupted => return Some(Outcome::Stopped),
+            // A later block has killed it.
+            RunState::Exited(129..) if lines::is_endless(&self.text) => {
+                return Some(Outcome::Stopped);
+            }
             RunState::Exited(code) if !lines::is_exit(&self.text) => return Some(of_code(code)),
             RunState::Exited(_) | RunState::Running | RunState::HandedOn => {}
         }

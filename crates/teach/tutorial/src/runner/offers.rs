@@ -1,6 +1,6 @@
 //! The notes below a block, and what their buttons do.
 
-use orrery_api::{Resource, Value};
+use orrery_api::{Object, Resource, Value};
 use orrery_cluster::{Command, Session, shell_word};
 use orrery_diagnosis::hints::{self, HintKind, RunHint};
 use orrery_i18n::{Message, blocks as texts, hints as labels, in_both};
@@ -14,6 +14,7 @@ use orrery_view::Bilingual;
 
 use super::entry::{Entry, Outcome, Role};
 use super::repairs::Repair;
+use super::settling::{fault_of, objects};
 use super::steps::{Place, Step, on_machine};
 use super::supplies;
 use super::{Plan, Remedy, Runner, lines, setup};
@@ -172,6 +173,21 @@ fn needs(entry: &Entry, session: &Session) -> Vec<Offer> {
     found.into_iter().map(|hint| Offer::of_hint(entry, hint)).collect()
 }
 
+/// Returns the fault of a Service that a request names.
+fn service_fault(entry: &Entry, session: &Session) -> Option<Offer> {
+    let is_part_of_host = |c: char| c.is_ascii_alphanumeric() || c == '-' || c == '.';
+    let hosts: Vec<&str> = entry.text.split(|c| !is_part_of_host(c)).collect();
+    let is_called = |service: &&Object| {
+        let address = service.part("spec").at("clusterIP").as_str();
+        hosts.iter().any(|it| it.split('.').next() == Some(service.name()) || Some(*it) == address)
+    };
+    let services = objects(session.cluster(), Resource::SERVICES);
+    let mut called = services.filter(|_| lines::calls_network(&entry.text)).filter(is_called);
+    let text = called.find_map(|it| fault_of(it, session))?;
+    let note = Offer::new(entry, texts::DONE.into(), texts::DONE.into(), Action::Again);
+    Some(Offer { text, label: None, ..note })
+}
+
 impl Runner {
     /// Returns the notes and buttons of a block's latest run.
     pub fn offers(&self, block: usize, session: &Session) -> Vec<Offer> {
@@ -180,7 +196,7 @@ impl Runner {
         for (at, entry) in entries.iter().enumerate() {
             for offer in self.offers_of(entry, session) {
                 let is_taken = match &offer.action {
-                    Action::Also(line) | Action::Instead(line) => {
+                    Action::Also(line) | Action::Instead(line) | Action::Show(line) => {
                         entries[at + 1..].iter().any(|later| later.text == *line)
                     }
                     _ => false,
@@ -272,6 +288,7 @@ impl Runner {
             }
         }
         all.extend(needs(entry, session));
+        all.extend(service_fault(entry, session));
         all
     }
 

@@ -106,8 +106,8 @@ fn judge(
     if outcome != Outcome::Done || shown.is_empty() || page.is_some_and(|it| it.shares_output) {
         return (outcome, Comparison::Agrees);
     }
-    let may_refuse =
-        errors.is_empty() && (!results.writes().is_empty() || !results.reads().is_empty());
+    let has_read = results.reads().iter().any(|it| it.is_shown());
+    let may_refuse = errors.is_empty() && (!results.writes().is_empty() || has_read);
     match compare(shown, &reading.output, may_refuse) {
         found @ Comparison::Contradicts { .. } => (Outcome::Contradicted, found),
         other => (outcome, other),

@@ -1,10 +1,14 @@
-//! The wait for starting pods and rollouts, which a reader who types never notices.
+//! The wait for starting pods and rollouts, which a reader who types never notices, and the
+//! faults that remain after it.
 
 use std::time::Duration;
 
 use orrery_api::types::{Deployment, Pod};
 use orrery_api::{Object, Resource};
-use orrery_cluster::{Cluster, Time};
+use orrery_cluster::{Cluster, Session, Time};
+use orrery_diagnosis::Context;
+use orrery_i18n::{Lang, in_each, lab as texts};
+use orrery_view::Bilingual;
 
 /// The longest wait, and the age from which a pod no longer counts as starting.
 const WAIT_MAX: Duration = Duration::from_secs(120);
@@ -33,6 +37,21 @@ impl Settling {
         }
         now >= self.last_change + QUIET || now >= self.started + WAIT_MAX
     }
+}
+
+/// Returns a sentence that names an object and its fault, if it has one.
+pub(super) fn fault_of(object: &Object, session: &Session) -> Option<Bilingual> {
+    let cluster = session.cluster();
+    let fault = |lang: Lang| {
+        let context = Context { cluster, session: Some(session), lang, is_brief: true };
+        orrery_diagnosis::diagnose(context, object).filter(|it| it.is_fault())
+    };
+    fault(Lang::En)?;
+    let name = format!("{}/{}", object.resource().info().singular, object.name());
+    Some(in_each(|lang| {
+        let cause = fault(lang).map_or_default(|it| it.cause.replace('`', ""));
+        texts::about_object(&name, &cause).text(lang)
+    }))
 }
 
 pub(super) fn objects(cluster: &Cluster, resource: Resource) -> impl Iterator<Item = &Object> {

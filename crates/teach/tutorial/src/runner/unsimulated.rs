@@ -51,7 +51,8 @@ pub(super) fn limits(results: &Results) -> impl Iterator<Item = String> {
 
 /// Returns whether a missing program is one that the author's machine may have.
 fn is_authors_program(program: &MissingProgram) -> bool {
-    let name = &program.name;
+    let in_folder = |folder: &str| program.name.strip_prefix(folder);
+    let name = in_folder("/usr/bin/").or_else(|| in_folder("/bin/")).unwrap_or(&program.name);
     name.starts_with(|c: char| c.is_ascii_lowercase())
         && name.chars().all(|c| c.is_ascii_lowercase() || c.is_ascii_digit() || "-._".contains(c))
         && !is_listed(NODE_PACKAGES, name)

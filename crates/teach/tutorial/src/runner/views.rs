@@ -1,14 +1,15 @@
 //! Describes each block as of the moment shown.
 
 use orrery_cluster::Session;
-use orrery_i18n::{Message, Texts, blocks as texts, in_both, shorten};
+use orrery_i18n::{Message, Texts, blocks as texts, in_both, lab, shorten};
+use orrery_terminal::{Run, RunState};
 use orrery_view::Bilingual;
 use orrery_view::tutorial::{BlockState, BlockView};
 
 use super::entry::{Entry, OUTPUT_MAX, Outcome, cut};
 use super::steps::Place;
 use super::turns::Question;
-use super::{Remedy, Runner, lines};
+use super::{Refusal, Remedy, Runner, lines};
 use crate::kind::API_VERSION;
 use crate::{Comparison, Plan, placeholder};
 
@@ -112,6 +113,8 @@ impl Runner {
     /// Describes the blocks that have a button, without their pods and hints.
     pub fn views(&self, session: &Session) -> Vec<BlockView> {
         let mut views = Vec::new();
+        let lacks_setup = self.lab.as_ref().is_some_and(|it| it.lacks_setup(session));
+        let mut cause = lacks_setup.then(|| in_both(lab::MAY_FOLLOW_FROM_SETUP));
         for block in self.runnable() {
             let plan = &self.plans[block];
             let mut view = BlockView {
@@ -133,12 +136,25 @@ impl Runner {
             if let Some(at) = job {
                 self.describe_job(&mut view, at, session);
             }
+            if self.was_refused(&view, session) {
+                cause = cause.or_else(|| Some(in_both(texts::may_follow_from(view.number))));
+            } else if view.state == BlockState::Failed && !view.passes {
+                view.notes.extend(cause.clone());
+            }
             views.push(view);
         }
         if let Some(last) = views.iter_mut().rfind(|it| it.time.is_some()) {
             last.notes.extend(self.files.limit_note().map(in_both));
         }
         views
+    }
+
+    /// Returns whether a block has failed for something that the simulation lacks.
+    fn was_refused(&self, view: &BlockView, session: &Session) -> bool {
+        let has_failed = |run: &&Run| matches!(run.state, RunState::Exited(1..));
+        matches!(view.state, BlockState::Failed | BlockState::NotSimulated)
+            && (self.runs_of(view.block, session).into_iter().filter(has_failed))
+                .any(|run| Refusal::of(&run.results).is_some())
     }
 
     /// Returns an object that a manifest would change, unless the block itself has applied it.

@@ -165,6 +165,9 @@ fn a_failed_download_ends_the_set_up_and_can_be_skipped() {
     assert_eq!(reader.lab.at("maySkip").as_bool(), Some(false));
     reader.in_lab(LabAction::Show(1));
     check(&reader.run(0), Done, "pod/tea image updated");
+    reader.in_lab(LabAction::Check);
+    assert_eq!(reader.check_state(), "passed");
+    assert!(reader.sentence("check", "diagnosis").starts_with("Part of the set-up did not happen"));
 }
 
 #[test]

@@ -1,6 +1,7 @@
 //! A reader runs the blocks of a tutorial.
 
 mod blocks;
+mod causes;
 mod checker;
 mod implied;
 mod lab;

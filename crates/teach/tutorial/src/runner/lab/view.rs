@@ -5,7 +5,7 @@ use std::sync::Arc;
 use orrery_api::{Object, Resource};
 use orrery_cluster::Session;
 use orrery_diagnosis::Context;
-use orrery_i18n::{Lang, Message, in_both, in_each, lab as texts};
+use orrery_i18n::{Lang, Message, Texts, in_both, in_each, lab as texts};
 use orrery_terminal::results::Results;
 use orrery_view::Bilingual;
 
@@ -13,7 +13,7 @@ use super::attempt::{CHECK_TIME, SETUP_TIME};
 use super::{LabRun, Report, Task};
 use crate::lab::Lab;
 use crate::runner::Runner;
-use crate::runner::settling::objects;
+use crate::runner::settling::{fault_of, objects};
 use crate::runner::unsimulated::Refusal;
 
 /// Maximum number of objects that are diagnosed for one check.
@@ -61,20 +61,22 @@ pub(super) fn diagnose(results: &Results, session: &Session) -> Option<Bilingual
         return None;
     }
     let cluster = session.cluster();
-    let context = |lang: Lang| Context { cluster, session: Some(session), lang, is_brief: true };
-    let present =
-        |read: &Object| context(Lang::En).get(read.resource(), read.namespace(), read.name());
+    let context = Context { cluster, session: Some(session), lang: Lang::En, is_brief: true };
+    let present = |read: &Object| context.get(read.resource(), read.namespace(), read.name());
     let read = results.reads().iter().filter_map(|it| present(&it.object));
     let nodes = objects(cluster, Resource::NODES);
-    let fault = |object: &Object, lang| {
-        orrery_diagnosis::diagnose(context(lang), object).filter(|it| it.is_fault())
-    };
-    let faulty = read.chain(nodes).take(SUSPECTS_MAX).find(|it| fault(it, Lang::En).is_some())?;
-    let name = format!("{}/{}", faulty.resource().info().singular, faulty.name());
-    Some(in_each(|lang| {
-        let cause = fault(faulty, lang).map(|it| it.cause.replace('`', "")).unwrap_or_default();
-        texts::about_object(&name, &cause).text(lang)
-    }))
+    read.chain(nodes).take(SUSPECTS_MAX).find_map(|it| fault_of(it, session))
+}
+
+impl Notice {
+    fn and(self, more: Option<Texts>) -> Self {
+        let Some(more) = more else { return self };
+        let joined = in_each(|lang| match &self.diagnosis {
+            Some(first) => format!("{}\n{}", first[lang], more[lang]),
+            None => more[lang].to_owned(),
+        });
+        Self { diagnosis: Some(joined), ..self }
+    }
 }
 
 impl Report {
@@ -107,6 +109,12 @@ impl Report {
 }
 
 impl LabRun {
+    /// Returns whether the simulation has refused something to a set-up.
+    pub(in crate::runner) fn lacks_setup(&self, session: &Session) -> bool {
+        let mut reports = self.preparations().into_iter().filter_map(|it| self.report(it, session));
+        reports.any(|it| it.refusal.is_some())
+    }
+
     fn check_state(&self, part: usize, session: &Session) -> CheckState {
         match self.report(Task::Check(part), session) {
             _ if self.lab.parts[part].check.is_empty() => CheckState::None,
@@ -131,14 +139,17 @@ impl Runner {
         });
         let check = Task::Check(run.shown);
         let result = run.report(check, session).filter(|_| !run.is_under_way(check, session));
+        let consequence =
+            |report: &Report| report.refusal.as_ref().map(|_| texts::SETUP_IS_PARTIAL);
+        let doubt = run.lacks_setup(session).then_some(texts::MAY_FOLLOW_FROM_SETUP);
         Some(LabView {
             lab: run.lab.clone(),
             shown: run.shown,
             is_preparing: tasks.iter().any(|it| run.is_under_way(*it, session)),
             states: (0..run.lab.parts.len()).map(|part| run.check_state(part, session)).collect(),
-            setup: unclean.map(|(_, report)| report.as_setup()),
+            setup: unclean.map(|(_, report)| report.as_setup().and(consequence(report))),
             may_skip: may_skip && !run.is_lenient,
-            check: result.map(Report::as_check),
+            check: result.map(|report| report.as_check().and(doubt)),
         })
     }
 }
