@@ -52,7 +52,7 @@ const TEXTS = {
   checkAgain: ["Check again", "다시 확인"],
   checks: ["$ checks have passed.", "확인 $ 통과"],
   output: ["Its output", "출력 보기"],
-  skipSetup: ["Skip it, and run the rest of the set-up", "건너뛰고 나머지 준비 실행"],
+  skipSetup: ["Run the set-up again, and skip what fails", "실패하는 명령은 건너뛰고 준비 다시 실행"],
   listing: ["the list of the repository's files", "저장소의 파일 목록"],
   notLoaded: ["Orrery is waiting for $.", "아직 받지 못했습니다: $."],
   without: ["Go on without it", "없이 계속"],
