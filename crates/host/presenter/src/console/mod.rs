@@ -10,7 +10,7 @@ use std::collections::VecDeque;
 
 use smol_str::SmolStr;
 
-use orrery_cluster::{BranchId, Cluster, Command, Session};
+use orrery_cluster::{BranchId, Cluster, Command, IssuedCommand, Session};
 use orrery_diagnosis::hints::{HintKind, RunHint, of_node_tool, unprinted};
 use orrery_i18n::{Lang, in_each};
 use orrery_protocol::host::Change;
@@ -58,6 +58,8 @@ pub(crate) struct Console {
     list: ShellList,
     /// The file that a blocked program such as `kubectl edit` has opened.
     editing: Option<SmolStr>,
+    /// The number of commands that had been given when it was opened.
+    opened_after: usize,
 }
 
 impl Console {
@@ -65,9 +67,16 @@ impl Console {
     pub(crate) fn update_editing(&mut self, session: &Session) -> Vec<Change> {
         let terminal = session.cluster().terminal();
         let name = terminal.editing().filter(|_| session.is_at_head() && !session.is_seeking());
-        if name == self.editing.as_ref() {
+        // After a syntax error, `kubectl edit` opens its file again before the next frame.
+        let saves = |issued: &IssuedCommand| match &*issued.command {
+            Command::Write { name: saved, .. } => name.is_some_and(|it| it == saved),
+            _ => false,
+        };
+        let mut later = session.done().iter().skip(self.opened_after);
+        if name == self.editing.as_ref() && (name.is_none() || !later.any(saves)) {
             return Vec::new();
         }
+        self.opened_after = session.done().len();
         // The file may not exist yet.
         let text = |name: &str| terminal.file(name).map(ToString::to_string).unwrap_or_default();
         self.editing = name.cloned();

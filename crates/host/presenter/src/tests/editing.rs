@@ -85,6 +85,15 @@ fn quitting_the_editor_creates_no_file() {
 }
 
 #[test]
+fn an_edit_with_a_syntax_error_opens_again() {
+    let mut page = Page::new();
+    assert!(edits(&run(&mut page, "kubectl edit namespace default")));
+    let file = page.host.session.cluster().terminal().editing().unwrap().clone();
+    assert!(edits(&page.record(Intent::Apply { file, text: "a: [".into() })));
+    assert!(run(&mut page, ":q!").contains(&Change::Console(ConsoleChange::Editing(None))));
+}
+
+#[test]
 fn an_edit_of_the_past_is_not_offered() {
     let mut page = Page::new();
     run(&mut page, "vi a");
