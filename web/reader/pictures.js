@@ -68,7 +68,8 @@ export function placeImages(text, { owner, locate }) {
   };
   for (const image of text.querySelectorAll("img")) {
     const { url, isOwn } = locate(image.getAttribute("src") ?? "") ?? {};
-    const label = `[${say("image")}: ${image.alt}]`;
+    const name = image.alt || image.getAttribute("src")?.split("/").pop()?.slice(0, 80);
+    const label = `[${say("image")}: ${name ?? ""}]`;
     Object.assign(image, { loading: "lazy", referrerPolicy: "no-referrer" });
     image.setAttribute("alt", image.alt);
     image.removeAttribute("src");

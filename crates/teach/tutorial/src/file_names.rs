@@ -309,7 +309,12 @@ fn remaining_name(page: &Page, at: usize) -> Option<String> {
 fn move_to_directory(page: &mut Page, files: Range<usize>, readers: Range<usize>) {
     let first = page.uses(readers).next().filter(|used| used.is_directory() && used.path != ".");
     let Some(directory) = first.map(|used| format!("{}/", used.path)) else { return };
-    if page.files(0..files.end).any(|file| file.name.starts_with(&directory)) {
+    let name = base_name(directory.trim_end_matches('/'));
+    let makes_it = |text: &str| text.contains("mkdir") && text.contains(name);
+    let is_made = page.steps(0..page.parts.len()).any(|step| makes_it(&step.command.text));
+    // A guessed file would hide the repository's own folder of that name.
+    let is_authors = page.has_folders && !is_made;
+    if is_authors || page.files(0..files.end).any(|file| file.name.starts_with(&directory)) {
         return;
     }
     for at in files {

@@ -25,7 +25,7 @@ patterns! {
     /// A word in brackets or braces, which is no pattern, list or test.
     BRACKETED = concat!(
         r"[ /=:](\{[a-zA-Z가-힣]{2}[\w가-힣 -]*\}",
-        r"|\[[a-zA-Z가-힣]{2}[\w가-힣 -]*\])(?:[\s/:]|$)",
+        r"|\[[a-zA-Z가-힣]{2}[\w가-힣 -]*\])(?:[\s/:=]|-?$)",
     );
     /// A name whose generated end is left to the reader, such as `web-<hash>-<id>`.
     OPEN_ENDED = r"[a-z0-9][a-z0-9-]*(?:-<(?i:[\w -]*(?:pod|id|hash|suffix|random|xxx)[\w -]*)>)+";

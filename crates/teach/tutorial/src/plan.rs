@@ -52,7 +52,12 @@ impl Plan {
 
 /// Returns one plan for each block.
 pub fn plan(blocks: &[Block]) -> Vec<Plan> {
-    let mut page = Page { blocks, parts: blocks.iter().map(Part::of).collect() };
+    plan_page(blocks, false)
+}
+
+/// Like [`plan`], for a page that may be in a repository whose folders can be read.
+pub(crate) fn plan_page(blocks: &[Block], has_folders: bool) -> Vec<Plan> {
+    let mut page = Page { blocks, has_folders, parts: blocks.iter().map(Part::of).collect() };
     name_files(&mut page);
     let plans = page.parts.iter().enumerate().map(|(at, part)| match part {
         Part::None => Plan::None,
@@ -101,6 +106,7 @@ impl Part {
 /// The blocks of a page, each with its parsed form.
 pub(crate) struct Page<'a> {
     pub(crate) blocks: &'a [Block],
+    pub(crate) has_folders: bool,
     pub(crate) parts: Vec<Part>,
 }
 

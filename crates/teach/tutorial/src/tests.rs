@@ -308,6 +308,8 @@ fn the_old_replica_set_stays_the_old_one() {
 #[test]
 fn redirections_and_markup_are_not_placeholders() {
     assert_eq!(placeholder("curl http://<node ip>:80"), Some("<node ip>"));
+    assert_eq!(placeholder("kubectl label node a {key}={value}"), Some("{key}"));
+    assert_eq!(placeholder("kubectl label node a {key}-"), Some("{key}"));
     for command in ["sort <in >out", "echo '<h1>a</h1>' ${POD}", "cat <<EOF>a\n<html>\nEOF"] {
         assert_eq!(placeholder(command), None, "{command}");
     }

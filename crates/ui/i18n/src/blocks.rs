@@ -22,8 +22,8 @@ crate::texts! {
     RUN_EARLIER = "Run earlier blocks first", "앞 블록부터 실행";
     RUN_ONLY_THIS = "Run only this one", "이 블록만 실행";
     own_values(line: &str) =
-        "This command has a name or an address from the author's cluster. In yours, it is: {line}",
-        "이 명령에는 작성자 클러스터의 이름이나 주소가 있습니다. 내 클러스터에 맞춘 명령: {line}";
+        "This command needs a name or an address of your cluster. With yours, it is: {line}",
+        "이 명령에는 내 클러스터의 이름이나 주소가 필요합니다. 값을 채운 명령: {line}";
     RUN_OWN = "Run with mine", "내 클러스터에 맞춰 실행";
     RUN_AS_WRITTEN = "Run as written", "원문 그대로 실행";
     ran_as(line: &str) = "Orrery ran: {line}", "실행한 명령: {line}";

@@ -127,7 +127,8 @@ impl Runner {
     }
 
     fn show_page(&mut self, mut page: TutorialPage, is_lab: bool) {
-        self.plans = plan(&page.blocks);
+        let has_folders = page.files.as_ref().is_some_and(|it| it.listing.is_some() || it.may_list);
+        self.plans = crate::plan::plan_page(&page.blocks, has_folders);
         self.outlines = Outline::of_all(&page.blocks, &self.plans, is_lab);
         self.keys = saved::keys(&page);
         self.repeat_time = Duration::ZERO;

@@ -404,7 +404,9 @@ impl Runner {
             return None;
         }
         let mut missing = results.missing_programs().iter().map(|it| it.name.as_str());
-        let folder = || NODE_FOLDERS.into_iter().find(|it| entry.text.contains(it));
+        // A path after `--` is one in a container.
+        let own = entry.text.split(" -- ").next().unwrap_or_default();
+        let folder = || NODE_FOLDERS.into_iter().find(|it| own.contains(it));
         let lack = missing.find(|it| HOST_TOOLS.contains(it)).or_else(folder)?;
         let cluster = session.cluster();
         let prompt = self.command_of(entry).and_then(|it| it.prompt.split_once('@'));

@@ -245,3 +245,14 @@ fn an_assumed_installation_passes_if_the_page_shows_the_result() {
     reader.run(0);
     assert_eq!([reader.run(1).state, reader.run(2).state], [Done, NotSimulated]);
 }
+
+#[test]
+fn a_guessed_name_does_not_hide_a_folder_of_the_repository() {
+    let manifest = "---\napiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: example\n";
+    let listing = Some(vec!["notes/a.md".into(), "labs/one/settings.yaml".into()]);
+    let files = Some(Folder { path: "notes".into(), listing, may_list: false });
+    let blog = page("", &[manifest, "kubectl apply -f labs/one/"]);
+    let label = |page| Reader::open(None, page).blocks[&0].label.clone();
+    assert_eq!(label(blog.clone()), "labs/one/example-configmap.yaml");
+    assert_eq!(label(TutorialPage { files, ..blog }), "example-configmap.yaml");
+}
