@@ -28,6 +28,9 @@ async function assertLegible(page) {
 
 test("a power switch runs its command, and the failover is told with its gaps", () =>
   playground.visit({ hash: after(WEB, 20) }, async (page) => {
+    // The header has its button before the link's cluster has loaded, whose duties it is to open.
+    await page.locator("#step-through").waitFor();
+    await idle(page);
     await page.locator("#map-masters").press("Enter");
     await see(page, ".duties", "no gap");
     await page.locator("#map-etcd-master-1").focus();
