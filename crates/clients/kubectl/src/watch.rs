@@ -10,9 +10,13 @@ use super::resources::{Target, Targets};
 use super::step::{Ctx, Flow, InboundEvent, Next, RequestOptions};
 use orrery_api::labels::FieldSelector;
 use orrery_api::rpc::{Call, Column, ListMeta, Part, Row, Selection, Table, WatchEvent};
-use orrery_api::{Change, Key, List, Object};
+use orrery_api::{Change, Key, List, Object, Value};
 use orrery_cli_runtime::printers::table::{PrintOptions, TablePrinter};
+use orrery_cli_runtime::text::Text;
 use orrery_sim::Map;
+
+/// The type of the event that stands for an object of the first list.
+const LISTED: &str = "ADDED";
 
 /// The state of a running `kubectl get --watch`.
 #[derive(Clone, Debug)]
@@ -84,10 +88,10 @@ impl WatchPrinter {
                 }
                 if format.is_human() {
                     let table = (*ctx.table(Call::List(self.selection.clone()))??).clone();
-                    self.print_table(ctx, table, options, self.watch_only);
+                    self.print_table(ctx, table, options, (!self.watch_only).then_some(LISTED));
                 } else if !self.watch_only {
                     for object in objects.iter() {
-                        ctx.print(format.print(&[object.to_value()])?);
+                        ctx.print(self.formatted(format, LISTED, object)?);
                     }
                 }
                 self.phase = WatchPhase::Opening(revision);
@@ -119,7 +123,7 @@ impl WatchPrinter {
         let Some(change) = event.change() else { return Ok(()) };
         let object: &Object = Change::object(change);
         if !format.is_human() {
-            ctx.print(format.print(&[object.to_value()])?);
+            ctx.print(self.formatted(format, event.name(), object)?);
             return Ok(());
         }
         let resource = object.resource();
@@ -139,19 +143,31 @@ impl WatchPrinter {
             },
             (None, None) => return Ok(()),
         };
-        if self.output_watch_events {
-            ctx.print(format!("{:<10}", event.name()));
-        }
-        self.print_table(ctx, table, options, false);
+        self.print_table(ctx, table, options, Some(event.name()));
         Ok(())
     }
 
+    /// Formats an object, or with `--output-watch-events` the event that carries it.
+    fn formatted(&self, format: &Format, event: &str, object: &Object) -> Result<Text, Error> {
+        if !self.output_watch_events || *format == Format::Name {
+            return format.print(&[object.to_value()]);
+        }
+        let object = object.to_value();
+        match format {
+            Format::Json(_) => {
+                Ok(format!("{{\"type\":\"{event}\",\"object\":{}}}\n", object.to_json()).into())
+            }
+            _ => format.print(&[Value::map([("object", object), ("type", event.into())])]),
+        }
+    }
+
+    /// Prints the rows of an event. Without one, it only remembers them and their widths.
     fn print_table(
         &mut self,
         ctx: &mut Ctx<'_>,
         table: Table,
         options: &PrintOptions,
-        silent: bool,
+        event: Option<&str>,
     ) {
         self.columns = table.columns.clone();
         for row in &table.rows {
@@ -159,8 +175,14 @@ impl WatchPrinter {
         }
         self.printer.print(&table, options);
         let text = self.printer.take();
-        if !silent {
-            ctx.print(text);
+        let Some(event) = event else { return };
+        if !self.output_watch_events {
+            return ctx.print(text);
+        }
+        let text = text.as_str();
+        let headers = text.lines().count().saturating_sub(table.rows.len());
+        for (at, line) in text.lines().enumerate() {
+            ctx.print(format!("{:<11}{line}\n", if at < headers { "EVENT" } else { event }));
         }
     }
 }
