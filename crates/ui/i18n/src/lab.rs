@@ -49,8 +49,8 @@ crate::texts! {
         "준비 스크립트가 다음 주소를 내려받지 못했습니다: {url}";
     setup_not_simulated(what: &str) = "Part of the set-up is not simulated: {what}",
         "준비 스크립트에 시뮬레이션하지 않는 부분이 있습니다: {what}";
-    SETUP_IS_PARTIAL = "The steps that depend on this will not work here.",
-        "이 부분이 필요한 단계는 여기에서 진행할 수 없습니다.";
+    SETUP_IS_PARTIAL = "The steps that depend on this may fail.",
+        "이 부분이 필요한 단계는 실패할 수 있습니다.";
     MAY_FOLLOW_FROM_SETUP = "Part of the set-up did not happen, which may be the cause of this result.",
         "준비 스크립트의 일부가 실행되지 않았습니다. 이 결과는 그 때문일 수 있습니다.";
     about_object(object: &str, cause: &str) = "Orrery sees a fault in {object}: {cause}",

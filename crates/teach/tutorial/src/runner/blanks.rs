@@ -35,7 +35,7 @@ pub(super) fn unset_variables<'a>(
     command: &'a str,
     blocks: &'a [Block],
 ) -> impl Iterator<Item = String> {
-    let own = command.split(" -- ").next().and_then(|it| it.split(['\'', '<']).next());
+    let own = lines::outside_container(command).split(['\'', '<']).next();
     let is_unset = |used: &&str| {
         let name = used.trim_matches(['$', '{', '}']);
         let forms = [format!("{name}="), format!(" {name} in "), format!("read {name}")];

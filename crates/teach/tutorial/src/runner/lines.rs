@@ -153,6 +153,11 @@ pub(super) fn logs_in(text: &str) -> bool {
     has(text, &["ssh"])
 }
 
+/// Returns the part of a line before ` -- `, after which a container's command follows.
+pub(super) fn outside_container(text: &str) -> &str {
+    text.split(" -- ").next().unwrap_or_default()
+}
+
 pub(super) fn is_exit(text: &str) -> bool {
     matches!(program(text), "exit" | "logout" | "quit" | "\\q" | "^D")
 }

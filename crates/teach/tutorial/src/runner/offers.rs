@@ -70,12 +70,17 @@ pub(super) enum Action {
 
 impl Offer {
     fn new(entry: &Entry, text: Message, label: Message, action: Action) -> Self {
+        Self { label: Some(in_both(label)), action, ..Self::note(entry, in_both(text)) }
+    }
+
+    /// Returns an offer without a button.
+    const fn note(entry: &Entry, text: Bilingual) -> Self {
         Self {
-            text: in_both(text),
+            text,
             is_assumption: false,
-            label: Some(in_both(label)),
+            label: None,
             command: entry.at.index,
-            action,
+            action: Action::Again,
             remedy: None,
             role: None,
         }
@@ -175,17 +180,23 @@ fn needs(entry: &Entry, session: &Session) -> Vec<Offer> {
 
 /// Returns the fault of a Service that a request names.
 fn service_fault(entry: &Entry, session: &Session) -> Option<Offer> {
+    if !lines::calls_network(&entry.text) {
+        return None;
+    }
     let is_part_of_host = |c: char| c.is_ascii_alphanumeric() || c == '-' || c == '.';
     let hosts: Vec<&str> = entry.text.split(|c| !is_part_of_host(c)).collect();
+    let own = lines::namespace(&entry.text).unwrap_or("default");
     let is_called = |service: &&Object| {
         let address = service.part("spec").at("clusterIP").as_str();
-        hosts.iter().any(|it| it.split('.').next() == Some(service.name()) || Some(*it) == address)
+        let is_its_name = |host: &str| {
+            let mut labels = host.split('.');
+            labels.next() == Some(service.name())
+                && labels.next().unwrap_or(own) == service.namespace()
+        };
+        hosts.iter().any(|it| is_its_name(it) || Some(*it) == address)
     };
-    let services = objects(session.cluster(), Resource::SERVICES);
-    let mut called = services.filter(|_| lines::calls_network(&entry.text)).filter(is_called);
-    let text = called.find_map(|it| fault_of(it, session))?;
-    let note = Offer::new(entry, texts::DONE.into(), texts::DONE.into(), Action::Again);
-    Some(Offer { text, label: None, ..note })
+    let mut called = objects(session.cluster(), Resource::SERVICES).filter(is_called);
+    Some(Offer::note(entry, called.find_map(|it| fault_of(it, session))?))
 }
 
 impl Runner {
@@ -377,9 +388,7 @@ impl Runner {
             });
         }
         if !is_made_here && self.files.is_unlisted_folder(mention) {
-            let note =
-                Offer::new(entry, texts::unlisted_folder(word), texts::DONE.into(), Action::Again);
-            return Some(Offer { label: None, ..note });
+            return Some(Offer::note(entry, in_both(texts::unlisted_folder(word))));
         }
         let mut known = saved
             .map(|it| base_name(it).to_owned())
@@ -404,8 +413,7 @@ impl Runner {
             return None;
         }
         let mut missing = results.missing_programs().iter().map(|it| it.name.as_str());
-        // A path after `--` is one in a container.
-        let own = entry.text.split(" -- ").next().unwrap_or_default();
+        let own = lines::outside_container(&entry.text);
         let folder = || NODE_FOLDERS.into_iter().find(|it| own.contains(it));
         let lack = missing.find(|it| HOST_TOOLS.contains(it)).or_else(folder)?;
         let cluster = session.cluster();
