@@ -165,7 +165,7 @@ test("progress is restored, also that of 0.9.2, and a shown solution completes a
     const launcher = await launch(page);
     await held;
     const lessons = launcher.getByRole("listitem").getByRole("button");
-    await launcher.getByText("2개 중 1개 해결").waitFor();
+    await launcher.getByText("2개 중 1개 완료").waitFor();
     assert.equal(await lessons.last().getAttribute("aria-current"), "true");
     await lessons.first().press("Enter");
     await launcher.frameLocator("iframe").getByRole("button", { name: "풀이 보기" }).waitFor();

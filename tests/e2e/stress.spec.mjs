@@ -172,7 +172,7 @@ test("on a phone, in Korean and without a worker, a finding opens and is accepte
     for (const opener of ["#stress-row-1", "#stress-finding-0"]) {
       await assertNoSidewaysScroll(page);
       await page.locator(opener).click();
-      await see(page, "#stress-finding", "결함 있는 앱도 준비성 프로브를 통과함");
+      await see(page, "#stress-finding", "결함 있는 앱도 readiness 프로브를 통과함");
       await assertNoSidewaysScroll(page);
       await press(page, "결과 목록으로");
       await page.locator(`${opener}:focus`).waitFor();

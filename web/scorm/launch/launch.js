@@ -14,9 +14,9 @@ const TEXTS = {
   },
   ko: {
     title: "쿠버네티스 레슨",
-    score: (/** @type {number} */ solved, /** @type {number} */ all) => `${all}개 중 ${solved}개 해결`,
-    solved: "해결",
-    shown: "풀이 봄",
+    score: (/** @type {number} */ solved, /** @type {number} */ all) => `${all}개 중 ${solved}개 완료`,
+    solved: "완료",
+    shown: "풀이 확인함",
     absent: "연결된 학습 플랫폼이 없어 진도가 저장되지 않습니다.",
     failed: "학습 플랫폼에 진도를 저장하지 못했습니다. 플랫폼에서 이 활동을 다시 열어 주세요.",
     otherLanguage: "English",

@@ -272,7 +272,7 @@ crate::texts! {
         "`{name}` 네임스페이스가 파일 아래쪽에 있습니다. kubectl은 위에서부터 차례로 적용합니다.";
     MOVE_NAMESPACE = "Move the Namespace above this object", "네임스페이스를 이 오브젝트 위로 이동";
     no_service_account(name: &str) = "The ServiceAccount `{name}` does not exist.",
-        "`{name}` 서비스어카운트가 없습니다.";
+        "`{name}` 서비스 어카운트가 없습니다.";
     immutable(field: &str, kind: &str) =
         "This {kind} already exists, and `{field}` cannot be changed in this way. Delete the \
         {kind} first, or use another name.",

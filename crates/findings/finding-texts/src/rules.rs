@@ -64,7 +64,7 @@ crate::texts! {
         "다른 곳에 정의되어 있다고 가정합니다. 그 매니페스트를 함께 넣으면 이 규칙도 검사합니다.";
     slip_or_elsewhere(name: &str) =
         "Did you mean `{name}`? That one is in use, so Orrery assumes that this is another, which is defined elsewhere. Add its manifest to have it checked.",
-        "`{name}` 아닌가요? 그 오브젝트는 이미 쓰이고 있어, 이것은 다른 곳에 정의된 별개의 오브젝트라고 가정합니다. 그 매니페스트를 함께 넣으면 검사합니다.";
+        "`{name}` 아닌가요? 그 이름은 이미 쓰이고 있으므로, 여기서 참조하는 것은 다른 곳에 정의된 오브젝트로 간주합니다. 그 매니페스트를 함께 넣으면 검사합니다.";
     labels_itself(kind: &str, name: &str) =
         "RBAC lets {kind} `{name}` change pods, so Orrery assumes that it sets the label. If it does not, correct the selector.",
         "{kind} `{name}`에 파드를 수정할 RBAC 권한이 있어 실행 중에 레이블을 붙인다고 가정합니다. 그렇지 않다면 셀렉터를 고치세요.";

@@ -16,7 +16,7 @@ crate::texts! {
     LEARN_CONTINUE = "Continue", "계속";
     LEARN_DAILY = "Today’s challenge", "오늘의 챌린지";
     LEARN_PATHS = "Further paths, in any order", "다른 과정(순서 무관)";
-    LEARN_DONE = "You have solved every lesson of this path.", "이 과정의 레슨을 모두 해결했습니다.";
+    LEARN_DONE = "You have solved every lesson of this path.", "이 과정의 레슨을 모두 마쳤습니다.";
     PATH_FIRST = "First steps", "첫걸음";
     PATH_FIRST_ABOUT = "From one pod to an update that no user notices.",
         "파드 하나에서 시작해 무중단 업데이트까지 배웁니다.";
@@ -40,8 +40,8 @@ crate::texts! {
         "저장된 진도가 손상되어 따로 보관했습니다. 계속 진행해도 덮어쓰지 않습니다.";
     PROGRESS_OPENED = "Added the progress from the file.", "파일의 진도를 합쳤습니다.";
     PROGRESS_UNREADABLE = "This progress file is damaged.", "진도 파일이 손상되었습니다.";
-    OUTCOME_SOLVED = "Solved", "해결";
-    OUTCOME_SHOWN = "Solution seen", "풀이 봄";
+    OUTCOME_SOLVED = "Solved", "완료";
+    OUTCOME_SHOWN = "Solution seen", "풀이 확인함";
     EXAM = "Timed exam", "모의 시험";
     EXAM_RULES = "12 tasks, drawn by the weights of the exam's domains. You have 60 minutes and no \
          hints, and your work is graded at the end.",
@@ -84,7 +84,7 @@ crate::texts! {
     /// The state of a task's checks.
     checks_met(met: usize, all: usize) = "{met} of {all} checks", "{all}개 중 {met}개 충족";
     /// The number of solved lessons or challenges.
-    solved_of(solved: usize, all: usize) = "{solved} of {all} solved", "{all}개 중 {solved}개 해결";
+    solved_of(solved: usize, all: usize) = "{solved} of {all} solved", "{all}개 중 {solved}개 완료";
     /// The length of a path.
     lesson_count(all: usize) = "{all} lessons", "레슨 {all}개";
     /// The number of challenges.

@@ -85,7 +85,7 @@ crate::texts! {
     LOG_TERM = "The term of the entry at index. Term and index together identify an entry.",
         "index 위치에 있는 항목의 임기입니다. 임기와 인덱스로 항목 하나를 식별합니다.";
     INDEX = "A log index: the entry before those sent, the last one stored, or the end of a candidate’s log.",
-        "로그 인덱스입니다. 보낸 항목의 바로 앞, 마지막으로 저장한 항목, 또는 후보 로그의 끝을 나타냅니다.";
+        "로그 인덱스입니다. 메시지에 따라 직전 항목, 마지막 저장 항목, 후보의 마지막 항목을 가리킵니다.";
     ENTRIES = "The entries to append, as term/index. If there are none, only the commit index is new.",
         "추가할 항목의 임기/인덱스입니다. 없으면 commit만 새로 알리는 메시지입니다.";
     COMMIT = "The sender’s commit index. The receiver may apply entries up to it.",

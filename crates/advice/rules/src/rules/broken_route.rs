@@ -19,7 +19,7 @@ pub(super) const RULE: Rule = Rule {
          may not use. The example names the pod's port in place of the Service's. If no Service \
          is near the missing one, Orrery assumes that it is kept elsewhere, and says so. A path \
          such as `/books*` gets a warning in the class `nginx`, which takes it literally.",
-        "인그레스나 라우트가 존재하지 않거나 사용할 수 없는 서비스, 포트, 리스너를 가리킵니다. 예제는 \
+        "인그레스나 라우트가 가리키는 서비스, 포트, 리스너가 없거나 사용할 수 없습니다. 예제는 \
          서비스의 포트 대신 파드의 포트를 적은 경우입니다. 없는 서비스와 비슷한 서비스가 없다면 다른 \
          곳에 정의되어 있다고 가정하고 그 사실을 알립니다. `nginx` 클래스는 `/books*` 같은 경로를 \
          글자 그대로 비교하므로 경고합니다.",

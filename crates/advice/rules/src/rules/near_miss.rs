@@ -18,7 +18,7 @@ pub(super) const RULE: Rule = Rule {
          files have under a similar name, as another kind, in another namespace, or without the \
          needed key. An object that is not near anything is taken to be kept elsewhere. So is one \
          whose near miss is in use, and Orrery says so.",
-        "파드에 필요한 컨피그맵, 시크릿, 클레임, 서비스어카운트, PriorityClass가 파일에는 비슷한 이름이나 \
+        "파드에 필요한 컨피그맵, 시크릿, 클레임, 서비스 어카운트, PriorityClass가 파일에는 비슷한 이름이나 \
          다른 kind, 다른 네임스페이스로 정의되어 있거나, 필요한 키가 빠져 있습니다. 비슷한 오브젝트가 \
          전혀 없다면 다른 곳에 정의되어 있다고 봅니다. 비슷한 오브젝트가 이미 쓰이고 있을 때도 그렇게 \
          가정하고, 그 사실을 알립니다.",

@@ -279,7 +279,7 @@ crate::faults! {
         "Readiness gate `{condition}` is not True",
         "준비성 게이트 `{condition}`{이} True가 아닙니다",
         "Install the controller that sets this condition, or remove it from `readinessGates`.",
-        "이 컨디션을 설정하는 컨트롤러를 설치하거나 `readinessGates`에서 지우세요.";
+        "이 컨디션을 설정하는 컨트롤러를 설치하거나, 이 컨디션을 `readinessGates`에서 지우세요.";
     host_path(volume: &str, node: &str): Failed,
         "The path of volume `{volume}` is missing on `{node}`, or has another type",
         "`{node}`에 볼륨 `{volume}`의 경로가 없거나 타입이 다릅니다",

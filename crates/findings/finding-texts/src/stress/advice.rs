@@ -157,7 +157,7 @@ crate::texts! {
 // What a finding says in place of a proposal.
 crate::texts! {
     NO_CHANGE = "Orrery has no change to propose. The worst run shows what happens.", "제안할 변경안이 없습니다. 최악의 실행을 열어 과정을 확인하세요.";
-    NOTHING_HELPS = "No small change that Orrery knows helped.", "Orrery가 아는 간단한 변경으로는 나아지지 않았습니다.";
+    NOTHING_HELPS = "No small change that Orrery knows helped.", "Orrery가 시도한 간단한 변경으로는 나아지지 않았습니다.";
     CANNOT_EDIT = "Orrery cannot edit this place of the file, so it has tested no change.",
         "파일의 이 부분은 자동으로 수정할 수 없어 변경안을 테스트하지 않았습니다.";
     CORRECT_SELECTOR = "Correct the selector or the pods' labels. If the pods are defined elsewhere, add their manifest. If a program creates or labels them, accept this finding or leave the Service out.",
@@ -175,11 +175,11 @@ crate::texts! {
     CHART_RUNS_ONCE = "Orrery found no value with which the chart renders a second pod of just this workload. The app may have to run once, so read the chart's documentation before you add one.",
         "이 워크로드에만 두 번째 파드를 렌더링하는 차트 값을 찾지 못했습니다. 하나만 실행해야 하는 앱일 수 있으니, 늘리기 전에 차트 문서를 확인하세요.";
     CHOOSE_PATH = "Probe readiness on a path that the app answers with success only while it works.",
-        "앱이 정상일 때만 성공으로 응답하는 경로에 준비성 프로브를 설정하세요.";
+        "앱이 정상일 때만 성공으로 응답하는 경로에 readiness 프로브를 설정하세요.";
     LOAD_IS_ASSUMED = "This depends on the assumed load, so check `--rate` and `--request-cpu` against your app.",
         "가정한 부하에 따른 결과이므로 `--rate`와 `--request-cpu`가 실제 앱과 맞는지 확인하세요.";
     RECREATE_FIRST = "An update starts the new pod while the old one still uses their volume. Unless the app allows that, use the strategy `Recreate` first: a readiness probe or a `preStop` sleep makes the overlap longer.",
-        "업데이트할 때 기존 파드가 볼륨을 쓰는 동안 새 파드가 시작됩니다. 앱이 이를 지원하지 않는다면 먼저 `Recreate` 전략으로 바꾸세요. 준비성 프로브나 `preStop` sleep을 추가하면 두 파드가 겹치는 시간이 길어집니다.";
+        "업데이트할 때 기존 파드가 볼륨을 쓰는 동안 새 파드가 시작됩니다. 앱이 이를 지원하지 않는다면 먼저 `Recreate` 전략으로 바꾸세요. readiness 프로브나 `preStop` sleep을 추가하면 두 파드가 겹치는 시간이 길어집니다.";
     MORE_CPU = "Give the container more CPU, or add replicas if the app works as several copies.",
         "컨테이너에 CPU를 더 주거나, 앱을 여러 개 실행해도 된다면 레플리카를 늘리세요.";
     ONE_AT_A_TIME = "If two versions may run together and use the same data, let an update replace one pod at a time. Otherwise accept the outage.",

@@ -34,18 +34,18 @@ crate::texts! {
     stops_early(workload: &str, lag: &str) =
         "The nodes send requests to a deleted pod of `{workload}` for up to {lag}. Those requests fail if the app closes its port or ends before it has answered them.",
         "`{workload}`의 파드가 삭제된 뒤에도 노드는 최대 {lag} 동안 요청을 보냅니다. 앱이 응답하기 전에 포트를 닫거나 종료되면 그 요청은 실패합니다.";
-    NO_PROBE = "The container has no readiness probe", "컨테이너에 준비성 프로브가 없음";
+    NO_PROBE = "The container has no readiness probe", "컨테이너에 readiness 프로브가 없음";
     no_probe(workload: &str) =
         "A pod of `{workload}` counts as ready once its container runs. It gets requests before the app listens, and a rollout goes on even if the new version is broken.",
         "`{workload}`의 파드는 컨테이너가 시작되자마자 준비된 것으로 간주됩니다. 앱이 포트를 열기 전에 요청을 받고, 새 버전에 결함이 있어도 롤아웃이 계속됩니다.";
     READY_TOO_EARLY = "Pods are ready before the app listens", "앱이 포트를 열기 전에 파드가 준비됨";
     ready_too_early(workload: &str) =
         "The readiness probe of `{workload}` passes while the Service's target port is still closed.",
-        "서비스의 대상 포트가 아직 닫혀 있는데도 `{workload}`의 준비성 프로브가 성공합니다.";
-    SHALLOW_PROBE = "The readiness probe passes a broken app", "결함 있는 앱도 준비성 프로브를 통과함";
+        "서비스의 대상 포트가 아직 닫혀 있는데도 `{workload}`의 readiness 프로브가 성공합니다.";
+    SHALLOW_PROBE = "The readiness probe passes a broken app", "결함 있는 앱도 readiness 프로브를 통과함";
     shallow_probe(workload: &str) =
         "The readiness probe of `{workload}` does not look at the app's answer. Pods that answer 500 become ready, and replace those that work.",
-        "`{workload}`의 준비성 프로브는 앱의 응답을 확인하지 않습니다. 500으로 응답하는 파드가 준비 상태가 되어 정상 파드를 대체합니다.";
+        "`{workload}`의 readiness 프로브는 앱의 응답을 확인하지 않습니다. 500으로 응답하는 파드가 준비 상태가 되어 정상 파드를 대체합니다.";
     SINGLE_REPLICA = "There is only one replica", "레플리카가 1개뿐임";
     single_replica(workload: &str) =
         "Once the one pod of `{workload}` is gone or restarting, nothing does its work until a pod is ready again.",
@@ -105,7 +105,7 @@ crate::texts! {
     BROKEN_ROUTE = "An Ingress or a route does not reach its backend", "인그레스나 라우트가 백엔드에 연결되지 않음";
     broken_route(workload: &str) =
         "An Ingress or a route names something that is missing, or that it may not use. Its requests do not reach `{workload}`.",
-        "인그레스나 라우트가 존재하지 않거나 사용할 수 없는 대상을 가리킵니다. 요청이 `{workload}`에 도달하지 못합니다.";
+        "인그레스나 라우트가 가리키는 대상이 없거나 참조가 허용되지 않습니다. 요청이 `{workload}`에 도달하지 못합니다.";
     POLICY_BLOCKS = "A NetworkPolicy blocks needed traffic", "NetworkPolicy가 필요한 트래픽을 차단함";
     policy_blocks(workload: &str) =
         "The NetworkPolicies do not allow a connection to or from `{workload}` that the manifests rely on.",

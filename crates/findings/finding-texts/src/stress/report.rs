@@ -30,7 +30,7 @@ crate::texts! {
         "입력에 `{name}` 워크로드가 없습니다. 입력에 있는 워크로드: {known}";
     unknown_cause(name: &str) =
         "No finding is called `{name}`.",
-        "`{name}`{은} 발견 사항의 이름이 아닙니다.";
+        "이름이 `{name}`인 검사 항목은 없습니다.";
     refused(object: &str) =
         "The API server refuses {object}:",
         "API 서버가 {object}{을} 거부합니다:";
@@ -90,7 +90,7 @@ crate::texts! {
         "파드가 요구하는 `{label}` 레이블을 워커에 붙였습니다.";
     cluster_ip(service: &str) =
         "A Service with a cluster IP beside the headless `{service}`, to send requests to.",
-        "요청을 보내기 위해 헤드리스 서비스 `{service}` 옆에 클러스터 IP가 있는 서비스를 만들었습니다.";
+        "요청을 보내기 위해 헤드리스 서비스 `{service}`{과} 별도로 클러스터 IP가 있는 서비스를 만들었습니다.";
     no_affinity(service: &str) =
         "`{service}` has no session affinity in the test, because one client stands for many.",
         "클라이언트 하나가 여러 클라이언트를 대신하므로 `{service}`의 세션 어피니티를 껐습니다.";

@@ -27,7 +27,7 @@ pub(super) const fn wake_reason(wake_reason: WakeReason) -> Texts {
             ["checks for old revisions to compact", "압축할 리비전이 있는지 확인했습니다"]
         }
         WakeReason::WebhookTimeout => {
-            ["times out waiting for a webhook", "웹훅 응답 대기를 중단했습니다"]
+            ["times out waiting for a webhook", "웹훅 응답을 기다리다 타임아웃되었습니다"]
         }
         WakeReason::CheckBasics => {
             ["checks that the built-in objects exist", "기본 오브젝트가 있는지 확인했습니다"]
