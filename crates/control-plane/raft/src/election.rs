@@ -228,6 +228,10 @@ impl<D: EntryData> Raft<D> {
             return;
         }
         self.logger.log(Election::Cast(request));
+        self.cast_vote(message);
+    }
+
+    pub(crate) fn cast_vote(&mut self, message: &Message<D>) {
         // The response uses the request's term, because a pre-candidate would ignore a response
         // with an older one.
         self.send(Message {
@@ -235,13 +239,13 @@ impl<D: EntryData> Raft<D> {
             term: message.term,
             ..Message::new(vote_response(message.kind))
         });
-        if !is_pre_vote {
+        if message.kind == MessageType::MsgVote && message.term == self.term {
             self.election_elapsed = 0;
             self.vote = message.from;
         }
     }
 
-    fn reject_vote(&mut self, message: &Message<D>) {
+    pub(crate) fn reject_vote(&mut self, message: &Message<D>) {
         self.send(Message {
             to: message.from,
             term: self.term,

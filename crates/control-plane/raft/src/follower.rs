@@ -98,7 +98,7 @@ impl<D: EntryData> Raft<D> {
     }
 
     /// Rejects a `MsgApp`, with a hint at the last entry at which the two logs could match.
-    fn reject_append(&mut self, from: u64, previous: EntryId) {
+    pub(crate) fn reject_append(&mut self, from: u64, previous: EntryId) {
         self.logger.log(Store::RejectedAppend {
             term: self.log.term(previous.index).unwrap_or(0),
             previous,

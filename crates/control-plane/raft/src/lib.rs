@@ -74,6 +74,7 @@ mod leader;
 mod log;
 pub mod log_line;
 mod machine;
+mod manual;
 mod message;
 mod node;
 mod progress;

@@ -33,6 +33,10 @@ pub enum MemberAction {
     Wipe,
     /// Crashes the machine like `Crash`, but the member stays down until it is started.
     CrashStop,
+    /// Sets whether the user answers the member's vote requests and entries.
+    Manual { is_manual: bool },
+    /// Grants or refuses the oldest of those.
+    Answer { is_granted: bool },
 }
 
 /// An action on a message between etcd members.
@@ -67,6 +71,10 @@ impl fmt::Display for MemberAction {
             Self::CorruptData => "corrupt-data",
             Self::CorruptSnapshot => "corrupt-snapshot",
             Self::Wipe => "wipe",
+            Self::Manual { is_manual: true } => "manual",
+            Self::Manual { is_manual: false } => "automatic",
+            Self::Answer { is_granted: true } => "grant",
+            Self::Answer { is_granted: false } => "refuse",
         })
     }
 }

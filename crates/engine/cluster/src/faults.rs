@@ -46,6 +46,8 @@ impl Cluster {
             MemberAction::Resume => etcd::Fault::Resume,
             MemberAction::TimeOut => etcd::Fault::TimeOut,
             MemberAction::CorruptData => etcd::Fault::CorruptData,
+            MemberAction::Manual { is_manual } => etcd::Fault::Manual(is_manual),
+            MemberAction::Answer { is_granted } => etcd::Fault::Answer(is_granted),
             MemberAction::SlowDisk { micros } => {
                 self.masters[n].etcd_host.extra_sync_latency = Duration::from_micros(micros);
                 etcd::Fault::SlowDisk(self.masters[n].etcd_host.extra_sync_latency)

@@ -136,7 +136,10 @@ impl CommandParser<'_> {
             "cut" => self.cut(tokens)?,
             "degrade" | "worsen" => self.degrade(tokens)?,
             "partition" => self.partition(tokens)?,
-            "etcd" => Command::Member { host: self.host(tokens)?, deed: member_action(tokens)? },
+            "etcd" => {
+                let host = self.host(tokens)?;
+                Command::Member { host, deed: member_action(self.config, tokens)? }
+            }
             "timers" => match tokens.require("align or spread")? {
                 token if token.text == "align" => Command::Timers { aligned: true },
                 token if token.text == "spread" => Command::Timers { aligned: false },
@@ -352,7 +355,7 @@ fn tuning(tokens: &mut Tokens<'_>, is_optional: bool) -> Result<Tuning, ScriptEr
     }
 }
 
-fn member_action(tokens: &mut Tokens<'_>) -> Result<MemberAction, ScriptError> {
+fn member_action(config: &Config, tokens: &mut Tokens<'_>) -> Result<MemberAction, ScriptError> {
     let token = tokens.require("an action on the member")?;
     Ok(match token.text {
         "pause" => MemberAction::Pause,
@@ -369,10 +372,19 @@ fn member_action(tokens: &mut Tokens<'_>) -> Result<MemberAction, ScriptError> {
         "corrupt-data" => MemberAction::CorruptData,
         "corrupt-snapshot" => MemberAction::CorruptSnapshot,
         "wipe" => MemberAction::Wipe,
+        // An API server cannot survive the loss of a committed write.
+        "manual" if config.style != orrery_cluster::Style::Etcd => {
+            return Err(token.error("only a member of `cluster etcd` can be manual"));
+        }
+        "manual" => MemberAction::Manual { is_manual: true },
+        "automatic" => MemberAction::Manual { is_manual: false },
+        "grant" => MemberAction::Answer { is_granted: true },
+        "refuse" => MemberAction::Answer { is_granted: false },
         _ => {
             return Err(token.error(
                 "expected pause, resume, timeout, crash, crash-stop, slow-disk, full-disk, \
-                 free-disk, corrupt-data, corrupt-snapshot or wipe",
+                 free-disk, corrupt-data, corrupt-snapshot, wipe, manual, automatic, grant or \
+                 refuse",
             ));
         }
     })

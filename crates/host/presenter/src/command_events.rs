@@ -120,6 +120,10 @@ fn member_event(host: &str, action: &MemberAction) -> ActivityEvent {
         MemberAction::FullDisk { is_full: false } => texts::freed_disk,
         MemberAction::CorruptData | MemberAction::CorruptSnapshot => texts::corrupted,
         MemberAction::Wipe => texts::wiped,
+        MemberAction::Manual { is_manual: true } => texts::took_over,
+        MemberAction::Manual { is_manual: false } => texts::handed_back,
+        MemberAction::Answer { is_granted: true } => texts::granted,
+        MemberAction::Answer { is_granted: false } => texts::refused,
     };
     did(text(host))
 }

@@ -67,10 +67,10 @@ crate::texts! {
         "{sender}의 PreVote 응답이 {member}에 도착하지만 사전 투표는 이미 끝났습니다.";
     passes_pre_vote(member: &str, term: u64, quorum: usize, voters: usize) =
         "{member} passes the PreVote with {quorum} of {voters}. It starts term {term} as a candidate. Its own vote counts once on disk.",
-        "{member}{이} {voters}표 중 {quorum}표로 PreVote를 통과합니다. 임기 {term}의 후보가 됩니다. 자기 표는 디스크에 기록한 뒤에 셉니다.";
+        "{member}{이} {voters}표 중 {quorum}표로 PreVote를 통과합니다. 임기 {term}의 후보가 됩니다. 자신의 표는 디스크에 기록된 뒤에 집계됩니다.";
     campaigns(member: &str, term: u64) =
         "{member} starts term {term} as a candidate. Its own vote counts once on disk.",
-        "{member}{이} 임기 {term}의 후보가 됩니다. 자기 표는 디스크에 기록한 뒤에 셉니다.";
+        "{member}{이} 임기 {term}의 후보가 됩니다. 자신의 표는 디스크에 기록된 뒤에 집계됩니다.";
     votes(member: &str, sender: &str, term: u64) =
         "{member} votes for {sender} in term {term}.",
         "{member}{이} 임기 {term}에서 {sender}에 투표합니다.";
@@ -178,7 +178,7 @@ crate::texts! {
         "{sender}{이} 인덱스 {index}{을} 저장했다고 {member}에 알립니다. 이미 커밋된 항목입니다.";
     commits(member: &str, index: u64, copies: usize, voters: usize) =
         "{member} now knows that index {index} is on {copies} of {voters} disks, so it is committed.",
-        "멤버 {voters}개 중 {copies}개가 인덱스 {index}{을} 기록했음을 {member}{이} 확인해 커밋합니다.";
+        "{member}{이} 멤버 {voters}개 중 {copies}개에 인덱스 {index}{이} 기록된 것을 확인하고 커밋합니다.";
     commits_early(member: &str, index: u64, copies: usize, voters: usize) =
         "{member} has confirmations of index {index} from {copies} of {voters} members, so it is committed. {member} does not wait for the rest.",
         "{member}{이} 멤버 {voters}개 중 {copies}개에서 인덱스 {index}의 저장을 확인해 커밋합니다. 나머지 응답은 기다리지 않습니다.";
@@ -233,6 +233,10 @@ crate::texts! {
     resumed_member(member: &str) =
         "You resumed etcd on {member}",
         "{member}의 etcd를 재개했습니다";
+    took_over(member: &str) = "You answer for {member} now", "이제 {member} 대신 직접 응답합니다";
+    handed_back(member: &str) = "{member} answers by itself again", "{member}{이} 다시 스스로 응답합니다";
+    granted(member: &str) = "As {member}, you said yes", "{member} 대신 요청을 수락했습니다";
+    refused(member: &str) = "As {member}, you said no", "{member} 대신 요청을 거부했습니다";
     expired_timer(member: &str) =
         "You expired the election timer of {member}",
         "{member}의 선출 타이머를 만료시켰습니다";

@@ -1,7 +1,7 @@
 //! Fault injection for a member: SIGSTOP, a slow or full disk, corruption and early timers.
 //!
 //! These faults are not part of etcd. Invariant: no fault makes a member violate its guarantees,
-//! except disk corruption, which hash checks exist to detect.
+//! except disk corruption, which hash checks exist to detect, and a user's wrong answer.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -33,6 +33,10 @@ pub enum Fault {
     Tune(Tuning),
     /// Schedules the next tick for this time and restarts the election timer with this many ticks.
     Timers(Time, u64),
+    /// Sets whether a user answers the member's vote requests and entries.
+    Manual(bool),
+    /// Grants or refuses the oldest of those.
+    Answer(bool),
 }
 
 /// The faults currently affecting a member's disk.
@@ -66,6 +70,8 @@ impl<V: StoredValue> Member<V> {
                 self.node.restart_election_timer(ticks);
                 self.tick_at(at, out);
             }
+            Fault::Manual(is_manual) => self.set_manual(is_manual),
+            Fault::Answer(is_granted) => self.answer_oldest(is_granted),
         }
     }
 }

@@ -15,6 +15,7 @@ mod disk;
 mod faults;
 mod leader;
 mod maintenance;
+mod manual;
 mod reads;
 mod ready_loop;
 mod reconfigure;
@@ -261,6 +262,8 @@ pub struct Member<V: StoredValue> {
     disk_faults: DiskFaults,
     /// Inputs queued while the process is paused; `None` while it runs.
     backlog: Option<VecDeque<Input<V>>>,
+    /// The requests that wait for a user's answer; `None` while Raft answers.
+    unanswered: Option<Vec<RaftMessage<Proposal<V>>>>,
     exit: Option<Exit>,
     /// The time from which the member exits, once it has been asked to.
     stops_at: Option<Time>,
@@ -349,6 +352,7 @@ impl<V: StoredValue> Member<V> {
             db_bytes,
             disk_faults: DiskFaults::default(),
             backlog: None,
+            unanswered: None,
             exit,
             stops_at: None,
             strangers: VecMap::new(),

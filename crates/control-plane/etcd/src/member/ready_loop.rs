@@ -37,6 +37,9 @@ impl<V: StoredValue> Member<V> {
         for (entry, cause) in peer.message.entries.iter().zip(&peer.causes) {
             self.remember_cause((entry.term, entry.index), *cause);
         }
+        if self.holds_back(&peer.message) {
+            return;
+        }
         let before = self.node.last_index();
         // Only proposals can fail here, and those time out on the proposing member.
         let _ = self.node.step_ref(&peer.message);
@@ -69,7 +72,9 @@ impl<V: StoredValue> Member<V> {
             // The ticker was reset after this timer was set.
             return;
         }
-        self.node.tick();
+        if !self.must_not_tick() {
+            self.node.tick();
+        }
         self.tick_at(now + self.settings.heartbeat, out);
         self.time_out(out);
         self.finish_transfer(out);

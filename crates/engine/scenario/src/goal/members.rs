@@ -11,6 +11,7 @@
 //!                                              is on disk (stored) or committed
 //! goal etcd/m1 log[term=3].copies is 2         members that the leader knows to have the entry
 //! goal etcd/m1 sends is MsgSnap                a message from it is in flight
+//! goal etcd/m1 unanswered is m2                its oldest request that waits for the user; or none
 //! ```
 //!
 //! Invariant: only the tail of a log is read, so that a goal can be checked after every event.
@@ -50,6 +51,7 @@ enum MemberCondition {
     Committed(u64),
     Entry(EntrySelector, EntryCondition),
     Sends(MessageType),
+    Unanswered(Option<u8>),
 }
 
 /// A selector for a log entry.
@@ -126,10 +128,14 @@ impl MemberCondition {
                 EntryCondition::parse(part, field, value)?,
             ),
             ("sends", None, "") => Self::Sends(message(value)?),
+            ("unanswered", None, "") if value.text == "none" => Self::Unanswered(None),
+            ("unanswered", None, "") => {
+                Self::Unanswered(Some(master(value.text, value, topology)?))
+            }
             _ => {
                 return Err(field.error(
                     "a member of etcd has role, leader, term, learner, votes[from=NAME].granted, \
-                     log.last, log.committed, log[key=KEY].stored and sends",
+                     log.last, log.committed, log[key=KEY].stored, sends and unanswered",
                 ));
             }
         })
@@ -145,6 +151,10 @@ impl MemberCondition {
             Self::Vote { from, granted } => {
                 let id = member_id(cluster, *from);
                 node.votes().any(|(from, vote)| Some(from) == id && vote == *granted)
+            }
+            Self::Unanswered(from) => {
+                let waiting = member.unanswered().map(|it| Some(it.from));
+                waiting == from.map(|at| member_id(cluster, at))
             }
             Self::Last(index) => node.last_index() == *index,
             Self::Committed(index) => node.commit_index() == *index,
