@@ -36,6 +36,12 @@ pub const STAGES: [&str; 15] = [
 /// The word after `show` with which a narrated lesson plays what travelled on the map.
 pub const BEATS: &str = "beats";
 
+/// The word after `show` with which a lesson draws the learner in the place of one of the [`ROLES`].
+pub const YOU: &str = "you";
+
+/// The components whose job a learner can do.
+pub const ROLES: [&str; 3] = ["scheduler", "replicaset-controller", "endpointslice-controller"];
+
 /// The word after `show` that begins the steps for one value of a figure's control.
 pub const CHOICE: &str = "choice";
 
@@ -115,7 +121,8 @@ pub fn is_unknown_component(zoom: &str) -> bool {
 pub fn is_setting(shown: &str) -> bool {
     match shown.split_once(' ') {
         Some((name, _)) => {
-            [OUTPUT, FIELDS, RULES, TAB, STAGE, CHOICE].contains(&name) || SETTINGS.contains(&name)
+            [OUTPUT, FIELDS, RULES, TAB, STAGE, CHOICE, YOU].contains(&name)
+                || SETTINGS.contains(&name)
         }
         None => shown == EVERYTHING || shown == BEATS,
     }

@@ -2,11 +2,12 @@
 //!
 //! `# title` and a summary come first, then one `## heading` with its text for each `beat` or
 //! `task`. A step's text may have the parts `### Ask`, `### Goals`, `### Hint`, `### Hint N`,
-//! `### Fails N`, `### Why` and `### Recap`.
+//! `### Fails N`, `### Fails N if …`, `### Why` and `### Recap`.
 
 use std::collections::BTreeMap;
 
-use super::tokens::Token;
+use super::task::{GoalParser, Mistake, Sign};
+use super::tokens::{Token, Tokens};
 use super::{LessonStep, LessonText, ScriptError};
 use orrery_bundle::fence::{Fences, Line};
 use orrery_bundle::{LANGUAGES, escape, prose};
@@ -36,6 +37,9 @@ pub struct ExerciseText {
     /// Why a check fails, by its index.
     #[doc(hidden)]
     pub failures: BTreeMap<usize, String>,
+    /// The sentences for certain mistakes. The first one that is seen replaces that of its check.
+    #[doc(hidden)]
+    pub mistakes: Vec<Mistake>,
     /// The explanation that follows the answer or the solution.
     pub why: String,
     /// The summary at the end of the lesson.
@@ -86,6 +90,7 @@ impl Translation {
         &self,
         titles: &mut [String; 2],
         steps: &mut [LessonStep],
+        parse_goal: GoalParser<'_>,
     ) -> Result<(), ScriptError> {
         let has_parts = steps.iter().any(LessonStep::is_exercise);
         // An older version could save such characters in a link, which must keep opening.
@@ -108,7 +113,7 @@ impl Translation {
             return self.error(line, message);
         }
         for (step, section) in steps.iter_mut().zip(sections) {
-            let exercise = self.exercise(step, &section)?;
+            let exercise = self.exercise(step, &section, parse_goal)?;
             let heading = section.heading.to_owned();
             let text = paragraphs(&section.lines);
             step.words[self.language] = LessonText { heading, text, exercise };
@@ -175,11 +180,31 @@ impl Translation {
         }
     }
 
+    /// Splits a heading such as `Fails 2 if found 0` before its `if`, and parses what follows.
+    fn split_sign<'a>(
+        &self,
+        line: usize,
+        heading: &'a str,
+        parse_goal: GoalParser<'_>,
+    ) -> Result<(&'a str, Option<Sign>), ScriptError> {
+        let split = heading.split_once(" if ").filter(|_| heading.starts_with("Fails "));
+        let Some((name, condition)) = split else { return Ok((heading, None)) };
+        let indent = "### ".len() + heading.len() - condition.len();
+        let placed = |it: ScriptError| ScriptError {
+            file: self.file.clone(),
+            column: it.column + indent,
+            ..it
+        };
+        let sign = Sign::parse(&mut Tokens::of(line, condition), parse_goal).map_err(placed)?;
+        Ok((name, Some(sign)))
+    }
+
     /// Reads the parts of a step's text, and checks that they fit its question or task.
     fn exercise(
         &self,
         step: &LessonStep,
         section: &Section<'_>,
+        parse_goal: GoalParser<'_>,
     ) -> Result<ExerciseText, ScriptError> {
         let mut found = ExerciseText::default();
         for Section { line, heading, lines, .. } in &section.parts {
@@ -190,6 +215,7 @@ impl Translation {
             let lines: Vec<String> = lines.iter().map(bulleted).collect();
             let text = paragraphs(&lines.iter().map(String::as_str).collect::<Vec<_>>());
             let items = text.lines().filter_map(|line| line.strip_prefix("- "));
+            let (heading, sign) = self.split_sign(*line, heading, parse_goal)?;
             let (name, check) = self.part_name(step, *line, heading)?;
             match name {
                 "Ask" if step.question.is_some() => {
@@ -209,6 +235,9 @@ impl Translation {
                 "Hint" if step.task.is_some() => {
                     found.hints.push(text);
                     found.hint_checks.push(check);
+                }
+                "Fails" if let (Some(check), Some(sign)) = (check, sign) => {
+                    found.mistakes.push(Mistake { check, sign, sentence: text.replace('\n', " ") });
                 }
                 "Fails" if step.task.is_some() => {
                     let Some(check) = check.filter(|it| !found.failures.contains_key(it)) else {
@@ -254,10 +283,12 @@ pub(crate) fn translate(
     translations: &[Translation],
     titles: &mut [String; 2],
     steps: &mut [LessonStep],
+    parse_goal: GoalParser<'_>,
 ) -> Vec<ScriptError> {
     let has_no_text =
         steps.iter().all(|step| step.words[0].heading.is_empty() || step.is_exercise());
-    let errors = translations.iter().filter_map(|it| it.apply(titles, steps).err()).collect();
+    let errors = translations.iter().filter_map(|it| it.apply(titles, steps, parse_goal).err());
+    let errors = errors.collect();
     if let ([Translation { language, .. }], true) = (translations, has_no_text) {
         titles[1 - language] = titles[*language].clone();
         steps.iter_mut().for_each(|step| step.words[1 - language] = step.words[*language].clone());

@@ -26,6 +26,7 @@ use super::{Reading, Script, ScriptError};
 use annotations::KnownAnnotations;
 use members::MemberFilter;
 use objects::ObjectFilter;
+use orrery_api::Resource;
 use orrery_cluster::{Cluster, Topology};
 use traffic::TrafficFilter;
 
@@ -43,6 +44,16 @@ pub struct Goal {
     target: GoalTarget,
     /// Whether it is checked after every event, as `step until` asks.
     is_exact: bool,
+}
+
+/// The one object that a goal needs.
+#[doc(hidden)]
+pub struct WantedObject<'a> {
+    pub resource: Resource,
+    pub namespace: &'a str,
+    pub name: &'a str,
+    /// The short name of a field that a user sets, and the value that it must have.
+    pub field: Option<(String, &'a str)>,
 }
 
 /// The objects or members that a goal counts.
@@ -163,6 +174,23 @@ impl Goal {
             }
             (_, Some(found)) => Reading::Count(found, self.count),
         }
+    }
+
+    /// Returns the object that must exist for the goal to be met, if it names one.
+    #[doc(hidden)]
+    pub fn wanted_object(&self, cluster: &Cluster) -> Option<WantedObject<'_>> {
+        let GoalTarget::Objects(objects) = &self.target else { return None };
+        let (resource, namespace, name) =
+            objects.one_object(cluster).filter(|_| self.count != Some(0))?;
+        let field = objects.equality().filter(|(path, _)| !path.starts_with("status."));
+        let field = field.map(|(path, value)| (path::field_name(path), value.as_str()));
+        Some(WantedObject { resource, namespace, name, field })
+    }
+
+    /// Returns whether the goal asks only whether one named object exists.
+    #[doc(hidden)]
+    pub fn is_existence(&self) -> bool {
+        matches!(&self.target, GoalTarget::Objects(objects) if objects.is_existence())
     }
 
     pub(crate) fn is_of_traffic(&self) -> bool {

@@ -2,11 +2,15 @@
 
 use std::cmp::Ordering;
 
-use super::path::{find, text};
+use super::path::{Segment, find, segments, text};
 use crate::ScriptError;
 use crate::tokens::{Token, Tokens};
 use orrery_api::{Object, Quantity, Resource, Value};
 use orrery_cluster::Cluster;
+use orrery_images::Reference;
+
+/// The fields whose values are quantities, by their own key or by that of their map.
+const QUANTITIES: [&str; 6] = ["requests", "limits", "hard", "capacity", "sizeLimit", "default"];
 
 /// A filter on objects.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -74,8 +78,7 @@ impl ObjectFilter {
 
     /// Returns whether the filter reads a field of one named object.
     pub(super) fn is_one_field(&self) -> bool {
-        let is_global = matches!(self.kind, Kind::BuiltIn(resource) if !resource.info().namespaced);
-        self.field.is_some() && !if is_global { &self.path.0 } else { &self.path.1 }.is_empty()
+        self.field.is_some() && !self.name().is_empty()
     }
 
     /// Returns the objects of this kind, namespace and name, whatever their fields.
@@ -110,6 +113,28 @@ impl ObjectFilter {
         }
     }
 
+    /// Returns the resource, the namespace and the name, if the filter asks for one object.
+    pub(super) fn one_object(&self, cluster: &Cluster) -> Option<(Resource, &str, &str)> {
+        let (_, namespace, name) = self.wanted(cluster);
+        let is_one = !name.is_empty() && !name.ends_with('*');
+        Some((self.resource(cluster).filter(|_| is_one)?, namespace, name))
+    }
+
+    /// Returns whether the filter asks only whether one named object exists.
+    pub(super) fn is_existence(&self) -> bool {
+        self.field.is_none() && !self.name().is_empty() && !self.name().ends_with('*')
+    }
+
+    fn name(&self) -> &str {
+        let is_global = matches!(self.kind, Kind::BuiltIn(resource) if !resource.info().namespaced);
+        if is_global { &self.path.0 } else { &self.path.1 }
+    }
+
+    /// Returns the path of a field that must equal a value, and that value.
+    pub(super) fn equality(&self) -> Option<&(String, String)> {
+        self.field.as_ref().filter(|_| self.ordering.is_eq())
+    }
+
     /// Returns the resource; `None` for a custom kind that the cluster does not define.
     fn resource(&self, cluster: &Cluster) -> Option<Resource> {
         match &self.kind {
@@ -134,7 +159,8 @@ impl ObjectFilter {
         let found = text(value);
         if self.ordering.is_eq() {
             // Only a quoted string can have several lines.
-            return found == wanted || wanted.starts_with('"') && value.to_json() == wanted;
+            let is_quoted = wanted.starts_with('"') && value.to_json() == wanted;
+            return found == wanted || is_quoted || means_the_same(path, &found, wanted);
         }
         // A status omits its counts while they are zero.
         let found = if found.is_empty() && path.starts_with("status.") { "0" } else { &found };
@@ -148,6 +174,23 @@ impl ObjectFilter {
         let values: Vec<String> =
             find(&object, &self.field.as_ref()?.0).into_iter().map(text).collect();
         Some(values.join(", "))
+    }
+}
+
+/// Returns whether two spellings of a field's value are the same image, or the same quantity.
+fn means_the_same(path: &str, found: &str, wanted: &str) -> bool {
+    let is_quantity =
+        |it: &Segment<'_>| matches!(it, Segment::Key(key) if QUANTITIES.contains(key));
+    match &segments(path)[..] {
+        [.., Segment::Key("image")] => {
+            let full = |image: &str| Reference::parse(image).ok().map(|it| it.full());
+            full(found).is_some_and(|found| Some(found) == full(wanted))
+        }
+        [.., parent, last] if is_quantity(parent) || is_quantity(last) => {
+            let both = Quantity::parse(found).zip(Quantity::parse(wanted));
+            both.is_some_and(|(found, wanted)| found.cmp(&wanted).is_eq())
+        }
+        _ => false,
     }
 }
 

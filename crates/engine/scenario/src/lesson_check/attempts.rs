@@ -29,12 +29,13 @@ impl Solved<'_> {
         let (also, wrong): (Vec<&Attempt>, Vec<&Attempt>) =
             task.attempts.iter().partition(|it| it.solves);
         let has_other = also.iter().any(|it| it.actions != self.solution);
-        let has_second = has_other || also.is_empty() && self.accepts_manifests(task);
-        if !has_second {
+        let accepts_manifests = also.is_empty() && self.accepts_manifests(task);
+        report.accepted += usize::from(accepts_manifests);
+        if !has_other && !accepts_manifests {
             let message = "the task needs an `also` line with a second, different solution";
             report.fail(self.line, message.into());
         }
-        if !wrong.into_iter().any(deletes) && !self.refuses_deletion(task) {
+        if !wrong.into_iter().any(deletes) && !self.refuses_deletion(task, report) {
             let message = "the task needs a `wrong` line that deletes what the task is about";
             report.fail(self.line, message.into());
         }
@@ -58,14 +59,16 @@ impl Solved<'_> {
 
     /// Returns whether the task notices that an object of its solution was deleted afterwards. One
     /// whose solution only deletes has nothing to lose.
-    fn refuses_deletion(&self, task: &Task) -> bool {
+    fn refuses_deletion(&self, task: &Task, report: &mut LessonReport) -> bool {
         let changes = self.changes();
         let deletions: Vec<String> = changes.iter().filter_map(Change::deletion).collect();
         let is_refused = |deletion: &String| {
             let actions = self.solution.iter().cloned().chain([run(deletion.clone())]);
             !self.is_solved_by(task, actions.collect(), self.watch)
         };
-        !changes.is_empty() && (deletions.is_empty() || deletions.iter().any(is_refused))
+        let has_refused = deletions.iter().any(is_refused);
+        report.refused += usize::from(has_refused);
+        has_refused || !changes.is_empty() && deletions.is_empty()
     }
 
     fn is_solved_by(&self, task: &Task, actions: Vec<Action>, limit: Duration) -> bool {

@@ -40,6 +40,12 @@ pub struct LessonReport {
     pub errors: Vec<ScriptError>,
     /// The line of each step that asks, and the answer that the cluster gave.
     pub answers: Vec<(usize, String)>,
+    /// The number of solutions that were played and accepted.
+    #[doc(hidden)]
+    pub accepted: usize,
+    /// The number of wrong attempts that were played and refused.
+    #[doc(hidden)]
+    pub refused: usize,
 }
 
 impl LessonReport {
@@ -167,6 +173,10 @@ fn check_texts(step: &LessonStep, report: &mut LessonReport) {
     if !en.failures.keys().eq(ko.failures.keys()) {
         report.fail(step.line, "`### Fails` is for other checks in en than in ko".into());
     }
+    let [en_signs, ko_signs] = [en, ko].map(|it| it.mistakes.iter().map(|it| (it.check, &it.sign)));
+    if !en_signs.eq(ko_signs) {
+        report.fail(step.line, "`### Fails … if` has other conditions in en than in ko".into());
+    }
     let parts = step.words.each_ref().map(|it| [&it.text, &it.exercise.why, &it.exercise.recap]);
     for (at, language) in LANGUAGES.iter().enumerate() {
         let names = ["text", "`### Why`", "`### Recap`"].iter().enumerate();
@@ -227,10 +237,13 @@ fn check_task(solved: &Solved<'_>, report: &mut LessonReport) {
             Err(why) if *solves => {
                 report.fail(*line, format!("this does not solve the task: {why}"))
             }
-            _ => {}
+            Ok(()) => report.accepted += 1,
+            Err(_) => report.refused += 1,
         }
     }
     if !task.is_action {
+        // The lesson's own.
+        report.accepted += 1;
         solved.check_attempts_exist(task, report);
     }
 }

@@ -7,7 +7,7 @@ use crate::translation::{Translation, markup_warning};
 use crate::{Action, Control, LessonStep, ScriptError, ShownFields, Task};
 use orrery_bundle::picture::{
     BEATS, CHOICE, COMPONENT_PREFIX, COMPONENTS, CONTROLLERS, EVERYTHING, FIELDS, OUTPUT, PARTS,
-    RULES, SETTINGS, STAGE, STAGES, TAB, TABS, is_unknown_component,
+    ROLES, RULES, SETTINGS, STAGE, STAGES, TAB, TABS, YOU, is_unknown_component,
 };
 
 /// Returns a warning for each line of a lesson's text with Markdown that is shown as plain text,
@@ -166,6 +166,13 @@ fn shown_setting(
                 return Err(tab.unknown("unknown tab", &TABS));
             }
             return Ok(Some(format!("{TAB} {}", tab.text)));
+        }
+        YOU => {
+            let role = tokens.require("a component")?;
+            if !ROLES.contains(&role.text) {
+                return Err(role.unknown("a learner cannot take this component's place", &ROLES));
+            }
+            return Ok(Some(format!("{YOU} {}", role.text)));
         }
         OUTPUT => {
             tokens.clone().require("the text to mark")?;

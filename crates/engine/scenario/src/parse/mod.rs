@@ -126,6 +126,7 @@ impl Reader {
             translations,
             mut errors,
             contexts,
+            text,
             ..
         } = self;
         if setup.is_drill {
@@ -142,7 +143,11 @@ impl Reader {
                 step_goals.extend(goals.next().into_iter().flatten().cloned());
             }
         }
-        errors.extend(translate(&translations, &mut titles, &mut lesson_steps));
+        let topology = std::cell::LazyCell::new(|| Topology::new(&setup.config));
+        let is_custom = |kind: &str| task_directives::declares_kind(&text, kind);
+        let parse_goal =
+            |tokens: &mut Tokens<'_>| crate::Goal::parse(tokens, &topology, &is_custom);
+        errors.extend(translate(&translations, &mut titles, &mut lesson_steps, &parse_goal));
         let mut unnamed = lesson_steps.iter_mut().filter(|lesson_step| lesson_step.at.is_none());
         let mut lesson_step = None;
         for Step { source, action, .. } in &steps {

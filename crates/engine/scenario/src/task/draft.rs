@@ -7,6 +7,7 @@
 use std::time::Duration;
 
 use super::CHECKS_MAX;
+use super::behavior::Comparison;
 use super::outcomes::{self, DraftGoal};
 use super::values::Typed;
 use crate::document::{drafted, is_clear};
@@ -97,8 +98,9 @@ fn task(
     solved.play(session.cluster().now() + SETTLE, SETTLE_EVENTS);
     let typed = Typed::of(session);
     let changes = outcomes::changes(start.cluster(), solved.cluster(), &typed);
-    let goals = changes.iter().flat_map(|change| change.goals(&solved, &typed));
-    let mut goals: Vec<DraftGoal> = goals.take(CHECKS_MAX + 1).collect();
+    let comparison = Comparison { start: &start, solved: &solved };
+    let mut goals: Vec<DraftGoal> = comparison.goals(&changes, &typed);
+    goals.extend(comparison.own_checks(session, first));
     let warning = match (goals.len() > CHECKS_MAX, language) {
         _ if goals.is_empty() => NO_GOALS[language].to_owned(),
         (false, _) => String::new(),
@@ -254,9 +256,8 @@ mod tests {
         let draft = draft_of(&[start, role, binding, map].concat());
         let goals = checked_goals(&with_attempts(&draft, &attempts));
         for goal in [
-            "The `rules.verbs` of Role `reader` includes `list`.",
-            "The `subjects.name` of RoleBinding `jane` includes `jane`.",
-            "The `annotations.owner` of ConfigMap `c` is `kim`.",
+            "User `jane` can list `pods` in `default`.",
+            "ConfigMap `c` has the annotation `owner=kim`.",
             "The `a.txt` of ConfigMap `c` has the required value.",
         ] {
             assert!(goals.iter().any(|it| it == goal), "{goal}: {goals:#?}");
@@ -321,12 +322,12 @@ mod tests {
             $ kubectl delete pod old --now\n";
         let draft = draft_of(done);
         let expected = [
+            "ConfigMap `dev/a` holds `it's` under `b`.",
             "Deployment `web` has 1 ready pod.",
             "Deployment `web` has replaced all its pods.",
+            "Deployment `web` runs the image `nginx:1.29`.",
             "Namespace `dev` exists.",
             "Pod `old` is gone.",
-            "The `b` of ConfigMap `dev/a` is `it's`.",
-            "The `image` of Deployment `web` is `nginx:1.29`.",
         ];
         assert_eq!(checked_goals(&draft), expected, "{draft}");
         let step = draft.split("\n## ").nth(1).unwrap();
@@ -380,10 +381,10 @@ mod tests {
         let draft = with_attempts(&draft, &attempts.concat());
         let expected = [
             "Deployment `web` has 3 ready pods.",
-            "The `env[A].value` of Deployment `web` is `1`.",
-            "The `env[B].value` of Deployment `web` is `2`.",
-            "The `image` of Deployment `web` is `httpd:2.4`.",
-            "The `limits.memory` of Deployment `web` is `128Mi`.",
+            "Deployment `web` is limited to `128Mi` of memory.",
+            "Deployment `web` runs the image `httpd:2.4`.",
+            "Deployment `web` sets the variable `A` to `1`.",
+            "Deployment `web` sets the variable `B` to `2`.",
         ];
         assert_eq!(checked_goals(&draft), expected, "{draft}");
     }
@@ -408,7 +409,11 @@ mod tests {
             then $ kubectl scale deployment web --replicas=4; kubectl expose deployment web --port=80\n\
             wrong $ kubectl scale deployment web --replicas=4; kubectl create service clusterip web --tcp=80:9\n";
         let draft = with_attempts(&draft_of(done), dead);
-        let expected = ["Deployment `web` has 4 ready pods.", "Service `web` answers on port 80."];
+        let expected = [
+            "Deployment `web` has 4 ready pods.",
+            "Service `web` answers on port 80.",
+            "Service `web` is reached only inside the cluster.",
+        ];
         assert_eq!(checked_goals(&draft), expected, "{draft}");
     }
 }

@@ -17,11 +17,14 @@
 //! Invariant: a check reads the cluster's state and behavior, never what was typed, and it runs on
 //! a copy, so the learner's cluster does not notice.
 
+mod behavior;
 mod draft;
 mod evaluation;
+mod mistake;
 mod monitor;
 mod outcomes;
 mod probe;
+mod sentences;
 mod values;
 
 use std::time::Duration;
@@ -32,10 +35,13 @@ use orrery_cluster::Cluster;
 pub(crate) use draft::placeholder_warning;
 pub use draft::task_draft;
 pub use evaluation::{CheckResult, Evaluation};
+pub(crate) use mistake::GoalParser;
+pub use mistake::{Mistake, Sign};
 pub use monitor::{FinalResult, Monitor};
 pub(crate) use outcomes::{Change, changes, chosen_values};
 pub(crate) use probe::Probe;
 pub(crate) use values::Typed;
+pub use values::{ChangedField, changed_fields};
 
 /// Maximum number of checks in a task. A StatefulSet with its Service has dozens of values.
 pub(crate) const CHECKS_MAX: usize = 50;

@@ -1,11 +1,12 @@
 //! The outcome of a teacher's solution, for a draft: the objects that it changed, and goals that
 //! hold only if they work as the teacher's did.
 
-use super::Probe;
-use super::values::{Field, Typed, chosen_parts, differences};
+use super::behavior::Tested;
+use super::sentences;
+use super::values::{Field, Typed, chosen_parts, differences, with_typed_annotations};
 use crate::goal::custom_resources;
 use orrery_api::patch::create_merge;
-use orrery_api::{Fields, Object, Resource, Value};
+use orrery_api::{Object, Resource, Value};
 use orrery_cluster::portable::{clean, stripped};
 use orrery_cluster::{Cluster, Session};
 
@@ -26,8 +27,8 @@ const PROVISIONED_BY: &str = "pv.kubernetes.io/provisioned-by";
 /// An object that the solution created, changed or deleted.
 pub(crate) struct Change {
     resource: Resource,
-    old: Option<Value>,
-    new: Option<Value>,
+    pub(super) old: Option<Value>,
+    pub(super) new: Option<Value>,
 }
 
 /// The arguments of a `goal`, and its name in English and Korean.
@@ -63,7 +64,9 @@ pub(crate) fn chosen_values(before: &Cluster, solved: &Session) -> Vec<String> {
     let mut values = Vec::new();
     for change in changes(before, solved.cluster(), &typed) {
         for field in change.fields(&typed) {
-            if !field.is_removed && !values.contains(&field.value) {
+            // A role's name changes nothing about what it allows.
+            let is_free = field.is_removed || field.has_key(&["roleRef"]);
+            if !is_free && !values.contains(&field.value) {
                 values.push(field.value);
             }
         }
@@ -82,27 +85,21 @@ fn objects(cluster: &Cluster, resource: Resource, typed: &Typed) -> Vec<Value> {
             || !namespace.is_empty() && ["default", "kube-root-ca.crt"].contains(&name)
     };
     let all = cluster.collection(resource).into_iter().flat_map(|all| all.iter());
-    let with_typed_annotations = |mut object: Value| {
-        let all = object.at("metadata").at("annotations").as_map().cloned().unwrap_or_default();
-        let kept = all.iter().filter(|(key, _)| typed.has(key));
-        let kept: Fields = kept.map(|(key, value)| (key.clone(), value.clone())).collect();
-        *object.entry_path(&["metadata", "annotations"]) = kept.into();
-        object
-    };
-    all.map(Object::to_value).filter(|it| !is_automatic(it)).map(with_typed_annotations).collect()
+    let own = all.map(Object::to_value).filter(|it| !is_automatic(it));
+    own.map(|it| with_typed_annotations(it, typed)).collect()
 }
 
 /// Returns an object's namespace and name.
-fn key(object: &Value) -> (&str, &str) {
+pub(super) fn key(object: &Value) -> (&str, &str) {
     (object.at("metadata").at("namespace").text(), object.at("metadata").at("name").text())
 }
 
 impl Change {
-    fn object(&self) -> &Value {
+    pub(super) fn object(&self) -> &Value {
         self.new.as_ref().or(self.old.as_ref()).unwrap_or(Value::null())
     }
 
-    fn kind(&self) -> &str {
+    pub(super) fn kind(&self) -> &str {
         self.resource.info().kind
     }
 
@@ -114,7 +111,7 @@ impl Change {
     }
 
     /// Returns the object's name in a goal.
-    fn path(&self) -> String {
+    pub(super) fn path(&self) -> String {
         let (namespace, name) = key(self.object());
         let kind = self.typed_kind();
         let parts = [&kind, namespace, name].into_iter().filter(|part| !part.is_empty());
@@ -122,7 +119,7 @@ impl Change {
     }
 
     /// Returns the object's name in a sentence.
-    fn label(&self) -> String {
+    pub(super) fn label(&self) -> String {
         match key(self.object()) {
             ("" | "default", name) => format!("{} `{name}`", self.kind()),
             (namespace, name) => format!("{} `{namespace}/{name}`", self.kind()),
@@ -159,39 +156,35 @@ impl Change {
         format!("kubectl patch {} --type=merge -p '{}'", self.arguments(), json(patch))
     }
 
-    /// Returns the goals that hold after the change. `solved` is the session that has it.
-    pub(super) fn goals(&self, solved: &Session, typed: &Typed) -> Vec<DraftGoal> {
+    /// Returns the goals that hold after the change: those that `tested` its behavior, and one for
+    /// each field that these leave open.
+    pub(super) fn goals(&self, tested: Tested, typed: &Typed) -> Vec<DraftGoal> {
         let path = self.path();
         let label = self.label();
         let Some(new) = &self.new else {
-            let name = [format!("{label} is gone."), format!("{label}: 삭제되었습니다.")];
+            let name = [format!("{label} is gone."), format!("{label} 삭제")];
             return vec![DraftGoal { condition: format!("no {path}"), name }];
         };
-        let mut goals = self.outcome(new, solved);
+        let mut goals = tested.goals;
+        goals.extend(self.outcome(new));
         let mut fields = self.fields(typed);
         let has_fields = !fields.is_empty();
         // The node controller sets and removes these taints itself.
         fields.retain(|field| !field.value.starts_with("node.kubernetes.io/"));
         // The number of ready pods says more than the number that is asked for.
         fields.retain(|field| field.path != "spec.replicas" || goals.is_empty());
-        if self.kind() == "Service" && self.old.is_none() {
-            // Its first goal has its port, and if that is a connection, also where it leads.
-            let answers = goals.iter().any(|goal| goal.condition.starts_with('$'));
-            let is_tested =
-                |it: &Field| it.has_key(&["selector"]) || it.path == "spec.ports[0].targetPort";
-            fields.retain(|it| it.path != "spec.ports[0].port" && !(answers && is_tested(it)));
-        }
+        fields.retain(|field| !field.has_key(&tested.keys));
         // The deletion of the object would satisfy a goal that a value is gone.
         if goals.is_empty()
             && fields.iter().all(|it| it.is_removed)
             && (has_fields || self.old.is_none())
         {
-            let name = [format!("{label} exists."), format!("{label}: 존재합니다.")];
+            let name = [format!("{label} exists."), format!("{label} 있음")];
             goals.push(DraftGoal { condition: path.clone(), name });
         }
         for field in &fields {
             let is_encoded = self.kind() == "Secret" && field.path.starts_with("data");
-            let name = field.sentence(&label, is_encoded);
+            let name = sentences::of_field(field, &label, is_encoded);
             goals.push(DraftGoal { condition: field.condition(&path), name });
         }
         let generation =
@@ -199,8 +192,7 @@ impl Change {
         if let Some(generation) = generation.filter(|_| !has_fields) {
             // As after `kubectl rollout restart`, whose value is the time.
             let condition = format!("{path} status.observedGeneration above {generation}");
-            let name =
-                [format!("{label} has been updated."), format!("{label}: 업데이트되었습니다.")];
+            let name = [format!("{label} has been updated."), format!("{label} 업데이트")];
             goals.push(DraftGoal { condition, name });
         }
         goals
@@ -222,25 +214,24 @@ impl Change {
     }
 
     /// Returns the goals that show that the object works, if the teacher's does.
-    fn outcome(&self, new: &Value, solved: &Session) -> Vec<DraftGoal> {
+    fn outcome(&self, new: &Value) -> Vec<DraftGoal> {
         let label = self.label();
         let status = new.at("status");
         let goal = |field: &str, value: &dyn std::fmt::Display, en: &str, ko: &str| DraftGoal {
             condition: format!("{} status.{field} is {value}", self.path()),
-            name: [format!("{label} {en}."), format!("{label}의 {ko}.")],
+            name: [format!("{label} {en}."), format!("{label}: {ko}")],
         };
         let ready_field = if self.kind() == "DaemonSet" { "numberReady" } else { "readyReplicas" };
         if let Some(ready @ 1..) = status.at(ready_field).as_int() {
             let pods = if ready == 1 { "pod" } else { "pods" };
             let en = format!("has {ready} ready {pods}");
-            let mut goals =
-                vec![goal(ready_field, &ready, &en, &format!("파드 {ready}개가 Ready 상태입니다"))];
+            let mut goals = vec![goal(ready_field, &ready, &en, &format!("Ready 파드 {ready}개"))];
             let is_rollout = self
                 .old
                 .as_ref()
                 .is_some_and(|old| old.at("spec").at("template") != new.at("spec").at("template"));
             if is_rollout && status.at("updatedReplicas").as_int() == Some(ready) {
-                let ko = "파드가 모두 새것으로 바뀌었습니다";
+                let ko = "모든 파드 교체";
                 goals.push(goal("updatedReplicas", &ready, "has replaced all its pods", ko));
             }
             return goals;
@@ -249,51 +240,15 @@ impl Change {
             |it: &Value| it.at("type").text() == "Ready" && it.at("status").text() == "True";
         let phase = status.at("phase").text();
         Vec::from_iter(match (self.kind(), status.at("succeeded").as_int()) {
-            ("Service", _) => self.answers(new, solved),
-            ("Job", Some(count)) => {
-                Some(goal("succeeded", &count, "has succeeded", "작업이 성공했습니다"))
-            }
+            ("Job", Some(count)) => Some(goal("succeeded", &count, "has succeeded", "성공")),
             ("Pod", _) if status.at("conditions").items().iter().any(is_ready) => {
                 let field = "conditions[type=Ready].status";
-                Some(goal(field, &"True", "is ready", "상태가 Ready입니다"))
+                Some(goal(field, &"True", "is ready", "Ready 상태"))
             }
-            _ if matches!(phase, "Succeeded" | "Bound") => Some(goal(
-                "phase",
-                &phase,
-                &format!("is {phase}"),
-                &format!("상태가 {phase}입니다"),
-            )),
+            _ if matches!(phase, "Succeeded" | "Bound") => {
+                Some(goal("phase", &phase, &format!("is {phase}"), &format!("{phase} 상태")))
+            }
             _ => None,
-        })
-    }
-
-    /// Returns the goal that a Service accepts a pod's connection, or else that it has its port.
-    fn answers(&self, service: &Value, solved: &Session) -> Option<DraftGoal> {
-        let (namespace, name) = key(service);
-        let label = self.label();
-        let port = service.at("spec").at("ports").items().first()?.at("port").as_int()?;
-        let line = format!(
-            "kubectl run check -n {namespace} --image=busybox --restart=Never --rm -i --quiet -- \
-             nc -z -w 2 {name} {port} >/dev/null 2>&1"
-        );
-        let mut probe = Probe::start(solved, &line);
-        let (has_answered, _) =
-            std::iter::repeat_with(|| probe.go_on(u64::MAX)).flatten().next()?;
-        Some(match has_answered {
-            true => DraftGoal {
-                condition: format!("$ {line}"),
-                name: [
-                    format!("{label} answers on port {port}."),
-                    format!("{label}의 {port} 포트로 연결됩니다."),
-                ],
-            },
-            false => DraftGoal {
-                condition: format!("{} spec.ports[0].port is {port}", self.path()),
-                name: [
-                    format!("{label} has the port {port}."),
-                    format!("{label}의 포트가 {port}입니다."),
-                ],
-            },
         })
     }
 }

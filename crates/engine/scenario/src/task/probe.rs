@@ -32,6 +32,21 @@ impl Probe {
         self.session.cluster().terminal().busy()
     }
 
+    /// Runs the command to its end. Returns whether it succeeded, and its output.
+    pub(crate) fn finish(&mut self) -> (bool, String) {
+        std::iter::repeat_with(|| self.go_on(u64::MAX)).flatten().next().unwrap_or_default()
+    }
+
+    /// Returns whether the command has asked for an object that does not exist.
+    pub(crate) fn found_no_object(&self) -> bool {
+        let run = self.session.cluster().terminal().runs().newest_first().next();
+        run.is_some_and(|it| it.results.failures().iter().any(|it| it.not_found().is_some()))
+    }
+
+    pub(crate) fn into_session(self) -> Session {
+        self.session
+    }
+
     /// Handles at most `events_max` events. Once the command has ended, returns whether it
     /// succeeded, and its output.
     pub(crate) fn go_on(&mut self, events_max: u64) -> Option<(bool, String)> {

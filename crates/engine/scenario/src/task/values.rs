@@ -1,14 +1,12 @@
 //! The values that a teacher's solution gave an object, each of which becomes a goal.
 
 use crate::goal::path::{Segment, field_name, segments};
-use orrery_api::{Fields, Value};
+use orrery_api::{Fields, Object, Value};
 use orrery_bundle::picture::find_words;
-use orrery_cluster::{Command, Session};
+use orrery_cluster::{Command, IssuedCommand, Session};
 
 /// Maximum number of values that are read from one object.
 const FIELDS_MAX: usize = 100;
-/// Maximum length of a value that a sentence quotes.
-const QUOTED_MAX: usize = 80;
 /// The parts of an object that hold no choice of the teacher's, apart from labels and annotations.
 const UNCHOSEN: [&str; 4] = ["apiVersion", "kind", "metadata", "status"];
 /// The fields that the cluster fills in unless the teacher does, so a learner's would differ.
@@ -41,7 +39,11 @@ pub(crate) struct Typed(String);
 
 impl Typed {
     pub(crate) fn of(session: &Session) -> Self {
-        let texts = session.done().iter().filter_map(|issued| match &*issued.command {
+        Self::of_commands(session.done())
+    }
+
+    fn of_commands(commands: &[IssuedCommand]) -> Self {
+        let texts = commands.iter().filter_map(|issued| match &*issued.command {
             Command::Type { line: text } | Command::Write { text, .. } => Some(text.as_str()),
             _ => None,
         });
@@ -52,6 +54,38 @@ impl Typed {
     pub(super) fn has(&self, words: &str) -> bool {
         find_words(&self.0, words).or_else(|| find_words(&self.0, &format!("{words}-"))).is_some()
     }
+}
+
+/// A field that a user has given a value.
+pub struct ChangedField {
+    /// Its short name, such as `limits.memory`.
+    pub name: String,
+    pub value: String,
+}
+
+/// Returns the fields that have changed between two versions of an object, to a value that these
+/// commands spell out. The others are defaults, or the work of a component.
+pub fn changed_fields(
+    old: Option<&Object>,
+    new: &Object,
+    commands: &[IssuedCommand],
+) -> Vec<ChangedField> {
+    let typed = Typed::of_commands(commands);
+    let value = |object: &Object| with_typed_annotations(object.to_value(), &typed);
+    let old = old.map_or_else(|| Value::null().clone(), value);
+    let fields = differences(&old, &value(new), &typed)
+        .into_iter()
+        .filter(|it| !it.is_removed && typed.has(&it.value));
+    fields.map(|it| ChangedField { name: field_name(&it.path), value: it.value }).collect()
+}
+
+/// Returns an object without the annotations that components and kubectl have added.
+pub(super) fn with_typed_annotations(mut object: Value, typed: &Typed) -> Value {
+    let all = object.at("metadata").at("annotations").as_map().cloned().unwrap_or_default();
+    let kept = all.iter().filter(|(key, _)| typed.has(key));
+    let kept: Fields = kept.map(|(key, value)| (key.clone(), value.clone())).collect();
+    *object.entry_path(&["metadata", "annotations"]) = kept.into();
+    object
 }
 
 /// A value that a change has set or removed.
@@ -182,29 +216,5 @@ impl Field {
             if is_plain { self.value.clone() } else { Value::from(self.value.as_str()).to_json() };
         let prefix = if self.is_removed { "no " } else { "" };
         format!("{prefix}{object} {} is {value}", self.path)
-    }
-
-    /// Returns the goal's sentence in English and Korean. It does not quote an encoded value.
-    pub(super) fn sentence(&self, object: &str, is_encoded: bool) -> [String; 2] {
-        let Self { path, value, is_removed } = self;
-        let name = field_name(path);
-        let is_quoted = !is_encoded && value.len() <= QUOTED_MAX && !value.contains(['\n', '`']);
-        let is_item = segments(path).contains(&Segment::All);
-        let (en, ko) = match (is_quoted, is_removed, is_item) {
-            (false, false, _) => {
-                ("has the required value".into(), " 값이 요구된 값과 같습니다".into())
-            }
-            (false, true, _) => {
-                ("has lost its old value".into(), "에서 이전 값이 제거되었습니다".into())
-            }
-            (true, true, _) => {
-                (format!("is no longer `{value}`"), format!("에서 `{value}` 값이 제거되었습니다"))
-            }
-            (true, false, true) => {
-                (format!("includes `{value}`"), format!("에 `{value}` 값이 있습니다"))
-            }
-            (true, false, false) => (format!("is `{value}`"), format!(" 값이 `{value}`입니다")),
-        };
-        [format!("The `{name}` of {object} {en}."), format!("{object}의 `{name}`{ko}.")]
     }
 }
