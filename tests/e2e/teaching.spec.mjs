@@ -63,7 +63,7 @@ test("a teacher unticks a goal, edits the saved lesson, and grades a right and a
     await page.keyboard.press("End");
     await page.keyboard.insertText(" of my own");
     await page.locator("#check-lesson").click();
-    await see(page, "#check-verdict", "The lesson passes");
+    await see(page, "#check-verdict", "The lesson plays to its end");
     await see(page, ".teaching__warning", "placeholder");
     await see(page, ".teaching__warning", 'also solved with "81"');
     await page.keyboard.press("Escape");
@@ -107,7 +107,7 @@ test("a teacher writes, tries and embeds a lesson, and reads a right and a wrong
     await press(page, "Write the lesson");
     await see(page, ".cm-focused .cm-content", "# Title");
     await page.locator("#check-lesson").click();
-    await see(page, "#check-verdict", "The lesson passes");
+    await see(page, "#check-verdict", "The lesson plays to its end");
     await page.keyboard.press("Escape");
     const text = await saved(page, "Download");
 

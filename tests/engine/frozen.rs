@@ -154,9 +154,9 @@ fn each_frozen_copy_has_the_tasks_and_checks_of_its_lesson() {
         } else {
             checks(&library.named(name).unwrap().text)
         };
-        // The table of grades names a copy's checks by their position.
+        // The table of grades names a copy's checks by their position, so a new task comes last.
         for copy in &copies {
-            assert_eq!(checks(copy), described, "{name}");
+            assert!(described.starts_with(&checks(copy)), "{name}");
         }
     }
 }

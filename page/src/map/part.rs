@@ -102,6 +102,9 @@ pub(super) fn disc(
         open_context_menu(*cx, &event, &subject, &subject.label());
     };
     let focused = key.clone();
+    // The terminal in a program's place is the learner.
+    let is_learner =
+        slug != "kubectl" && label.with_untracked(|it| it.location == Location::Terminal);
     view! {
         <button
             type="button"
@@ -116,7 +119,7 @@ pub(super) fn disc(
             on:contextmenu=open_menu
             on:keydown=move |event| zoom_by_key(cx.to(), &event, &untrack(subject))
         >
-            <span class="map__disc">{glyph(slug)}</span>
+            <span class="map__disc">{glyph(if is_learner { "user" } else { slug })}</span>
             <b class="map__name">{move || label.get().name}</b>
             " "
             <span class="map__role">{move || label.get().note}</span>

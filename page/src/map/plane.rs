@@ -12,7 +12,7 @@ use crate::derived::memo;
 use crate::dom;
 use crate::stored::{CommandPill, Stored};
 use crate::text::t;
-use orrery_i18n::{cluster, map as texts, traffic};
+use orrery_i18n::{cluster, map as texts, roles, traffic};
 use orrery_ui_model::component_status::Tone;
 use orrery_view::geometry::roving::MapKey;
 use orrery_view::map::Form;
@@ -52,7 +52,8 @@ fn programs(cx: MapContext, scene: Scene) -> AnyView {
     let is_storing = acts(cx, Part::Etcd);
     // How far the last command got. A story and its path tell that step by step instead.
     let reached = memo(move || {
-        let is_told = cx.mode.has_story() || cx.store.motion.with(|it| !it.path.is_empty());
+        let is_told = cx.mode.has_story()
+            || cx.store.motion.with(|it| !it.path.is_empty() || it.running.is_some());
         let command = cx.store.stored.command.get().filter(|_| !is_told)?;
         Some(if command.wrote() && !command.is_refused() { Wire::Etcd } else { Wire::Kubectl })
     });
@@ -98,11 +99,29 @@ fn folded(cx: MapContext, scene: Scene) -> AnyView {
         wire(cx, scene, Wire::Scheduler, "scheduler", acts(cx, Part::Scheduler)),
         wire(cx, scene, Wire::Controllers, "controllers", acts(cx, Part::Controllers)),
         wire(cx, scene, Wire::Raft, "raft", memo(|| false)),
-        component(cx, scene, Part::Scheduler),
+        caller(cx, scene, Part::Scheduler),
         component(cx, scene, Part::Apiserver),
-        component(cx, scene, Part::Controllers),
+        caller(cx, scene, Part::Controllers),
     ]
     .into_any()
+}
+
+/// Renders a component, or the learner who does its job.
+fn caller(cx: MapContext, scene: Scene, part: Part) -> AnyView {
+    let role = memo(move || {
+        cx.store.focus.with(|it| (it.replaced_program() == Some(part)).then(|| it.role.clone()))
+    });
+    let drawn = move || {
+        let Some(role) = role.get() else { return component(cx, scene, part) };
+        let label = memo(move || Label {
+            location: Location::Terminal,
+            name: roles::YOU[cx.lang.get()].to_owned(),
+            note: roles::role(&role)[cx.lang.get()].to_owned(),
+            tone: Tone::Plain,
+        });
+        disc(cx, MapKey::Part(SmolStr::default(), part), part.short(), label, memo(|| true))
+    };
+    drawn.into_any()
 }
 
 /// Renders all replicas of a component as one.

@@ -62,6 +62,7 @@ pub fn step(cx: PlayerContext, state: PlayerState) -> AnyView {
         {(step.phase != Phase::Predicting).then(|| view! {
             <div class="player__question">{prose(cx, &texts.question, None)}</div>
         })}
+        {(step.phase == Phase::Working).then(|| crate::raft::request(cx.to()))}
         {(!texts.goals.is_empty()).then(|| checks(cx, state, texts))}
         {(!is_done).then(|| texts.hints.iter().enumerate().map(hint).collect_view())}
         <div class="player__result" tabindex="-1">

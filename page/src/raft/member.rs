@@ -8,7 +8,7 @@ use crate::context::context;
 use crate::derived::distinct;
 use crate::icons::Icon;
 use crate::text::Message;
-use orrery_i18n::{Lang, cluster, raft, raft_labels as labels};
+use orrery_i18n::{Lang, cluster, raft, raft_labels as labels, roles};
 use orrery_view::geometry::Point;
 use orrery_view::node::RaftRole;
 use orrery_view::raft::{RaftMember, RaftView, RingLayout, Side};
@@ -134,6 +134,8 @@ fn MemberLabel(
     };
     let side = distinct(move || cx.store.raft.with(|raft| raft.sides().get(at).copied()));
     let side = move || side.get().map(|side| side_label(side, cx.lang.get()));
+    let is_manual =
+        distinct(move || cx.store.raft.with(|it| it.manual.as_ref().is_some_and(|it| it.at == at)));
     let term = move || state.with(|member| member.term);
     let colour = move || format!("member__term entry--term-{}", term() % TERM_COLOURS);
     view! {
@@ -143,6 +145,7 @@ fn MemberLabel(
         <Show when=move || state.with(|it| !it.runs && it.belongs)>
             <span class="member__cross"><Icon name="close"/></span>
         </Show>
+        {move || is_manual.get().then(|| view! { <b class="member__you">{roles::YOU[cx.lang.get()]}</b> })}
         <strong class="member__name">{move || state.with(|it| it.name.to_string())}</strong>
         <span class="member__role">{move || state.with(role).1[cx.lang.get()]}</span>
         <span class=colour>{move || format!("{} {}", cluster::TERM[cx.lang.get()], term())}</span>

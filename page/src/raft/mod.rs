@@ -11,6 +11,7 @@ mod messages;
 mod notes;
 mod panel;
 mod partitions;
+mod request;
 mod ring;
 mod settings;
 mod timers;
@@ -26,6 +27,7 @@ use orrery_ui_model::keys::Area;
 use orrery_view::focus::Part;
 
 pub use panel::RaftPanel;
+pub use request::request;
 
 feature_context! {
     RaftContext {
@@ -95,6 +97,7 @@ pub fn RaftSandbox() -> impl IntoView {
                 <ring::Ring/>
                 <Show when=move || has_logs.get()>
                     <div class="raft__side">
+                        {move || (!has_lesson.get()).then(|| request(cx))}
                         <logs::Logs/>
                         <writes::Writes/>
                     </div>

@@ -74,9 +74,16 @@ fn Links(layout: Memo<RingLayout>) -> impl IntoView {
     };
     let split = distinct(move || raft.with(|raft| raft.groups().iter().any(|group| *group > 0)));
     let client_member = distinct(move || raft.with(|raft| raft.client_member));
+    let request = distinct(move || {
+        raft.with(|raft| {
+            raft.manual.as_ref().and_then(|it| Some((it.request.as_ref()?.from, it.at)))
+        })
+    });
     let to_member = move || {
         let to = |at| layout.with(|it| stroke("way way--client", it.seat(CLIENT), it.seat(at)));
-        client_member.get().map(to).unwrap_or_default()
+        let asked =
+            |(from, at)| layout.with(|it| stroke("way way--asked", it.seat(from), it.seat(at)));
+        client_member.get().map(to).unwrap_or_default() + &request.get().map_or_default(asked)
     };
     view! {
         <svg

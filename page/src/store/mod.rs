@@ -5,6 +5,7 @@
 
 mod keyed;
 mod mode;
+mod motion;
 mod pod_cards;
 mod shells;
 mod stored;
@@ -139,6 +140,7 @@ pub struct ViewStore {
     /// What has just happened, while time runs on.
     pub narration: RwSignal<Option<Arc<Narration>>>,
     pub motion: RwSignal<Arc<Motion>>,
+    motion_queue: motion::MotionQueue,
     pub caption: RwSignal<Arc<Caption>>,
     pub mode: ModeSignal,
     /// The current position in the timeline.
@@ -300,7 +302,7 @@ impl ViewStore {
             }
             Change::Story(story) => self.set_story(story),
             Change::Narration(narration) => self.narration.set(narration),
-            Change::Motion(motion) => self.motion.set(motion),
+            Change::Motion(motion) => self.motion_queue.show(motion, self.motion),
             Change::Caption(caption) => self.caption.set(caption),
             Change::Masters(view) => self.machines.set(view),
             Change::Duties(duties) => self.duties.set(duties),

@@ -58,7 +58,10 @@ fn findings(cx: TeachingContext, checked: LessonCheck) -> AnyView {
         finding(cx, "", Caret { line, col: 1 }, "", label(&texts::answer_is(&answer).brief(lang)))
     });
     let items: Vec<AnyView> = errors.chain(warnings).chain(answers).collect();
-    view! { <ul class="teaching__findings">{items}</ul> }.into_any()
+    let tried = (checked.accepted > 0).then(|| {
+        view! { <p>{label(&texts::check_tried(checked.accepted, checked.refused).brief(lang))}</p> }
+    });
+    view! { {tried}<ul class="teaching__findings">{items}</ul> }.into_any()
 }
 
 fn finding(

@@ -183,7 +183,9 @@ fn form_text(text: String) -> AnyView {
 fn cell(cx: TeachingContext, grade: &Grade, lang: Lang) -> AnyView {
     let text = texts::grade(grade, lang);
     let class = match grade.state {
-        TaskState::NotReached => return view! { <td>{text}</td> }.into_any(),
+        TaskState::NotReached | TaskState::AddedLater => {
+            return view! { <td>{text}</td> }.into_any();
+        }
         TaskState::Solved => "teaching__grade teaching__grade--solved",
         TaskState::Unsolved if grade.percent > 0 => "teaching__grade teaching__grade--partly",
         TaskState::Unsolved | TaskState::Shown | TaskState::Undecided => "teaching__grade",

@@ -100,6 +100,7 @@ pub(crate) enum Lesson {
         strict: bool,
     },
     Grade(grade_command::Flags),
+    Try(crate::try_command::Flags),
 }
 
 #[derive(Subcommand)]

@@ -17,6 +17,7 @@ mod network;
 mod script_file;
 mod serve_command;
 mod threads;
+mod try_command;
 mod tutorial;
 
 use std::fs;
@@ -85,6 +86,7 @@ fn run() -> CommandResult {
             lesson_command::check_all(&paths, strict)
         }
         Command::Lesson(Lesson::Grade(flags)) => grade_command::grade(&flags),
+        Command::Lesson(Lesson::Try(flags)) => try_command::run(&flags),
         Command::Tutorial(Tutorial::Check(flags)) => tutorial::check(&flags),
         Command::Completions { shell } => completions(shell),
         Command::Conform { all, paths } => conform(&paths, if all { usize::MAX } else { 1 }),

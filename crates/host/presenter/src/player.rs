@@ -127,7 +127,8 @@ impl PlayerHandler<'_> {
 
     /// Evaluates the present task for one slice. Returns whether that work goes on.
     pub(super) fn evaluate_task(&mut self) -> bool {
-        let is_playing = *self.playhead.work != Work::Idle;
+        let is_waiting = crate::raft::manual::awaits_answer(self.playhead.session.cluster());
+        let is_playing = *self.playhead.work != Work::Idle && !is_waiting;
         self.with_player(|player, session| player.evaluate_task(session, is_playing)) == Some(true)
     }
 

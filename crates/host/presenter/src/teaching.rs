@@ -3,7 +3,7 @@
 use orrery_player::{Grader, Player, describe, lesson_of};
 use orrery_protocol::remote::encode;
 use orrery_protocol::teaching::{Description, Graded, LessonCheck, Request};
-use orrery_scenario::{Script, check_lesson, text_warnings, unchecked_values};
+use orrery_scenario::{LessonReport, Script, check_lesson, text_warnings, unchecked_values};
 use orrery_tutorial::runner::{LabGrader, lab_of};
 use orrery_view::grading::{GradeError, HandIn};
 
@@ -63,13 +63,10 @@ fn description(lesson: &str) -> Description {
 pub(crate) fn check(lesson: &str) -> LessonCheck {
     let (script, mut errors) = Script::parse(lesson);
     let has_steps = !script.beats.is_empty();
-    let mut answers = Vec::new();
     let mut warnings = text_warnings(lesson);
-    if errors.is_empty() && has_steps {
-        let report = check_lesson(&script);
-        errors = report.errors;
-        answers.extend(report.answers.into_iter().map(|(line, answer)| (line as u32, answer)));
-    }
+    let is_playable = errors.is_empty() && has_steps;
+    let report = if is_playable { check_lesson(&script) } else { LessonReport::default() };
+    errors.extend(report.errors);
     if errors.is_empty() && has_steps {
         warnings.extend(unchecked_values(&script));
     }
@@ -77,6 +74,8 @@ pub(crate) fn check(lesson: &str) -> LessonCheck {
         has_steps,
         errors: errors.into_iter().map(script_error).collect(),
         warnings: warnings.into_iter().map(script_error).collect(),
-        answers,
+        answers: report.answers.into_iter().map(|(line, answer)| (line as u32, answer)).collect(),
+        accepted: report.accepted,
+        refused: report.refused,
     }
 }

@@ -4,9 +4,10 @@ use std::ops::Range;
 
 use super::playback::Playback;
 use super::{Effect, Player, Position, Record, is_reading};
-use orrery_cluster::{Command, Session};
+use orrery_cluster::{Cluster, Command, Session};
 use orrery_scenario::Action;
 use orrery_sim::Duration;
+use orrery_terminal::RunState;
 use orrery_view::editor::FileView;
 use orrery_view::player::{GUESS_MAX, Outcome, Phase, PlayerAction};
 
@@ -98,6 +99,19 @@ impl Player {
                 _ => false,
             })
         })
+    }
+
+    /// Returns whether a line must wait for the one that runs, as it does in the step's solution.
+    pub fn waits_for_shell(&self, cluster: &Cluster, line: &str) -> bool {
+        let Some(running) = cluster.terminal().runs().newest_first().next() else { return false };
+        if !matches!(running.state, RunState::Running | RunState::Waiting) {
+            return false;
+        }
+        let mut lines = self.actions_of(self.current).filter_map(|action| match action {
+            Action::Run { line, .. } => Some(line.as_str()),
+            _ => None,
+        });
+        lines.any(|it| it == running.line.trim()) && lines.any(|it| it == line)
     }
 
     /// Goes on after the last step reached. A task's solution plays first, unseen.

@@ -94,7 +94,11 @@ impl Grader {
             return Err(GradeError::OtherTasks(steps.len()));
         }
         let tasks = tasks.iter().zip(steps);
-        tasks.map(|(task, step)| task.grade(work, step, learner, budget)).collect()
+        let grades = tasks.map(|(task, step)| task.grade(work, step, learner, budget));
+        let mut grades: Vec<Grade> = grades.collect::<Result<_, GradeError>>()?;
+        let present = graded_steps(&self.present.script).count();
+        grades.resize(present.max(grades.len()), Grade::without_credit(TaskState::AddedLater));
+        Ok(grades)
     }
 
     /// Returns the edition that has the directives of a hand-in's script. Every later release is

@@ -5,6 +5,7 @@
 //! - `progress`: saves and restores the player; `view`: what the page shows; `drill`: drills.
 //! - `hand_in`: reads a learner's saved attempts; `grading`: replays them against the lesson.
 //! - `narration`: lessons without a question or a task; `sheets`: the fields that a step shows.
+//! - `mistakes`: the sentence below a check that fails; `rehearsal`: reads it without a page.
 //! - `introduction`: stored challenges that have a step before their task.
 //!
 //! A lesson with predictions or tasks plays one step at a time, so the learner cannot seek ahead to
@@ -25,10 +26,12 @@ mod grading;
 mod hand_in;
 mod introduction;
 mod losses;
+mod mistakes;
 mod monitoring;
 mod narration;
 mod playback;
 mod progress;
+mod rehearsal;
 mod sheets;
 mod view;
 
@@ -37,8 +40,9 @@ use std::sync::Arc;
 
 use smol_str::SmolStr;
 
+use mistakes::Mistakes;
 use monitoring::Decision;
-use orrery_cluster::{Branch, BranchId, Command, IssuedCommand, Moment, Session, Time};
+use orrery_cluster::{Branch, BranchId, Cluster, Command, IssuedCommand, Moment, Session, Time};
 use orrery_scenario::{
     Action, Check, CheckResult, Control, Evaluation, FinalResult, LessonStep, Monitor,
     ObjectFields, Script,
@@ -52,6 +56,7 @@ use playback::Playback;
 pub use grading::{Grader, describe};
 pub use hand_in::{Budget, SavedWork, lesson_of};
 pub use progress::{learner_line, learner_of};
+pub use rehearsal::Rehearsal;
 
 /// The lesson that is being taken, and the learner's progress in it.
 pub struct Player {
@@ -77,6 +82,10 @@ pub struct Player {
     has_strayed: bool,
     /// The sentence on what the learner had deleted or turned off by then.
     loss: Option<Bilingual>,
+    /// What else had gone wrong by then.
+    mistakes: Mistakes,
+    /// The cluster at the start of the task whose mistakes were last looked for.
+    task_start: Option<(Position, Cluster)>,
     /// The shown files at the start of the last evaluation.
     files: Option<files::Snapshot>,
     monitor: Monitor,
@@ -255,6 +264,8 @@ impl Player {
             has_tried: false,
             has_strayed: false,
             loss: None,
+            mistakes: Mistakes::default(),
+            task_start: None,
             files: None,
             monitor: Monitor::default(),
             monitored: None,
@@ -342,6 +353,19 @@ impl Player {
         let is_open = |at: usize| self.records.get(at).is_none_or(|it| it.outcome.is_none());
         let mut steps = self.script.beats.iter().enumerate().skip(self.current).take(2);
         steps.any(|(at, step)| step.is_graded() && is_open(at))
+    }
+
+    /// Returns the position from which the picture tells what happened: the start of the step, or
+    /// in a task the learner's last command that may have changed something.
+    pub fn told_since(&self, session: &Session) -> Option<u64> {
+        let start = self.records.get(self.current)?.start;
+        let issued = session.done().iter().skip(start.commands).rfind(|it| !is_reading(it));
+        let own = issued.filter(|_| self.is_graded_attempt());
+        Some(own.map_or(start.moment.position, |it| it.at.position))
+    }
+
+    fn is_graded_attempt(&self) -> bool {
+        self.step().is_graded() && self.playback.is_none() && self.record().end.is_none()
     }
 
     /// Returns the set-up's command lines that the terminal hides: those before `show terminal`.

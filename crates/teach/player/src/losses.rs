@@ -47,12 +47,19 @@ impl Player {
                 let is_given = meta.creation_timestamp.is_some_and(|it| it.time() <= start);
                 is_given && meta.controller().is_none()
             });
+            let stored = session.cluster().collection(write.resource);
+            let is_back =
+                stored.and_then(|it| it.get(&write.key)).is_some_and(|it| !it.meta().is_deleting());
             let info = write.resource.info();
             let names = [info.singular, info.plural, "-f", "-k"].into_iter();
             let mut names = names.chain(info.short_names.iter().copied());
-            is_lost && !(deletes && names.any(|name| self.solution_has(name)))
+            is_lost && !is_back && !(deletes && names.any(|name| self.solution_has(name)))
         })?;
-        Some((lost.resource.info().kind, lost.key.name().to_owned()))
+        let name = match lost.key.namespace() {
+            "" | "default" => lost.key.name().to_owned(),
+            namespace => format!("{namespace}/{}", lost.key.name()),
+        };
+        Some((lost.resource.info().kind, name))
     }
 
     fn stopped_machine<'a>(&self, session: &'a Session) -> Option<&'a str> {

@@ -7,7 +7,7 @@ use orrery_cluster::{Cluster, Command, Session, Time};
 use orrery_scenario::{CheckResult, Condition, Evaluation, ScriptRunner, step_failure};
 use orrery_sim::Duration;
 use orrery_view::clock::Speed;
-use orrery_view::player::{Outcome, Phase};
+use orrery_view::player::{Outcome, Phase, is_reading};
 
 /// Maximum number of events per slice while the learner watches, and otherwise.
 const SLICE: (u64, u64) = (16, 128);
@@ -143,6 +143,9 @@ impl Player {
         let loss = self.find_loss(session);
         self.is_changed |= loss != self.loss;
         self.loss = loss;
+        let mistakes = self.find_mistakes(session);
+        self.is_changed |= mistakes != self.mistakes;
+        self.mistakes = mistakes;
         if is_solved && self.phase() == Phase::Working {
             let evaluated = self.evaluated;
             let record = self.record_mut();
@@ -185,7 +188,7 @@ impl Player {
 fn is_mid_command(cluster: &Cluster) -> bool {
     let busy = cluster.terminal().shells().filter(|shell| shell.is_busy());
     busy.filter_map(|shell| shell.last_command())
-        .any(|it| cluster.now() < it.started + COMMAND_GRACE)
+        .any(|it| cluster.now() < it.started + COMMAND_GRACE && !is_reading(&it.typed))
 }
 
 impl Player {

@@ -2,15 +2,23 @@
 
 use super::Player;
 use super::check_texts::{check_view, goal_names};
+use super::mistakes::quoted;
 use orrery_cluster::{Command, Style};
 use orrery_i18n::{in_each, player as texts};
-use orrery_scenario::{ANSWER, Action, Check, CheckResult, FOUND, LessonStep, Question, Reading};
+use orrery_scenario::{
+    ANSWER, Action, Check, CheckResult, ExerciseText, FOUND, LessonStep, Question, Reading,
+};
+use orrery_view::Bilingual;
 use orrery_view::flight::StepView;
 use orrery_view::focus::{Focus, is_setting};
 use orrery_view::player::{
     CheckView, ControlView, Phase, PlayerStep, PlayerView, Prediction, StepTexts,
 };
 use orrery_view::subject::Subject;
+
+/// Maximum number of characters of a check's output that stands beside it, and below it.
+const OUTPUT_BESIDE_MAX: usize = 12;
+const OUTPUT_BELOW_MAX: usize = 160;
 
 impl Player {
     /// Returns the view if it has changed since the last call.
@@ -26,6 +34,13 @@ impl Player {
             changed: objects.filter_map(|it| parse_subject(it)).collect(),
             ..StepView::default()
         }
+    }
+
+    /// Returns the program whose job the learner does in this step.
+    pub fn replaced_program(&self) -> Option<orrery_view::subject::Part> {
+        let mut focus = Focus::default();
+        focus.enter_step(&self.step().show);
+        focus.replaced_program()
     }
 
     fn view(&self) -> PlayerView {
@@ -85,26 +100,61 @@ impl Player {
         let broken = self.known.iter().find(|it| it.check == at && !it.result.holds);
         view.is_broken = broken.is_some();
         let start = self.record().start.moment.time;
-        let note = broken.map(|it| texts::broke_after(it.time.since(start).as_secs()));
-        let mut earlier = self.results[..at].iter().flatten();
-        let is_first_failure = earlier.all(|it| it.holds);
-        let loss = self.loss.clone().filter(|_| is_first_failure);
-        let note = note.map(|it| in_each(|lang| it.text(lang))).or(loss);
+        let note = broken.map(|it| texts::broke_after(it.time.since(start).as_secs().max(1)));
+        let note = note.map(|it| in_each(|lang| it.text(lang)));
+        let is_first = self.results[..at].iter().flatten().all(|it| it.holds);
         // A later goal often fails only because an earlier one does.
-        let is_explained = self.has_tried && (is_first_failure || check.is_kept || view.is_broken);
-        for (language, words) in self.step().words.iter().enumerate() {
-            let sentence = words.exercise.failures.get(&at).filter(|_| is_explained);
-            let sentence = sentence.and_then(|it| with_found(it, result, &view.value[language]));
-            let is_bare =
-                is_first_failure && self.has_strayed && sentence.is_none() && note.is_none();
-            let sentence = sentence.or(is_bare.then(|| texts::OTHER_COMMAND[language].to_owned()));
-            let parts = sentence.into_iter().chain(note.as_ref().map(|it| it[language].clone()));
-            view.reason[language] = parts.collect::<Vec<_>>().join(" ");
+        let is_explained = self.has_tried && (is_first || check.is_kept || view.is_broken);
+        let sentence = is_explained.then(|| self.sentence(at, result, &view, is_first)).flatten();
+        // The sentence on a loss names Reset already.
+        let note = note.filter(|_| sentence.is_none() || sentence != self.loss);
+        let parts: Vec<Bilingual> = sentence.into_iter().chain(note).collect();
+        view.reason = in_each(|lang| {
+            parts.iter().map(|it| it[lang].as_str()).collect::<Vec<&str>>().join(" ")
+        });
+        // A command's own words mean little beside the goal.
+        if long_output(result).is_some() && view.value[0] != texts::NOT_FOUND[0] {
+            view.value = texts::NO.map(str::to_owned);
         }
         Some(view)
     }
 
-    fn step_view(&self) -> PlayerStep {
+    /// Returns the most telling sentence on why a check fails. Only the first such check is told
+    /// what has gone wrong in the attempt as a whole.
+    fn sentence(
+        &self,
+        at: usize,
+        result: &CheckResult,
+        view: &CheckView,
+        is_first: bool,
+    ) -> Option<Bilingual> {
+        let written = |pick: &dyn Fn(&ExerciseText) -> Option<&String>| {
+            let filled = |language: usize| {
+                let sentence = pick(&self.step().words[language].exercise)?;
+                with_found(sentence, result, &view.value[language])
+            };
+            Some([filled(0)?, filled(1)?])
+        };
+        let seen = self.mistakes.foreseen.get(at).copied().flatten();
+        let foreseen = written(&|it| Some(&it.mistakes.get(seen?)?.sentence));
+        let general = || written(&|it| it.failures.get(&at));
+        let printed = || {
+            let message = texts::check_printed(&quoted(long_output(result)?, OUTPUT_BELOW_MAX));
+            Some(in_each(|lang| message.text(lang)))
+        };
+        if !is_first {
+            return foreseen.or_else(general).or_else(printed);
+        }
+        foreseen
+            .or_else(|| self.loss.clone())
+            .or_else(|| self.mistakes.found.clone())
+            .or_else(general)
+            .or_else(printed)
+            .or_else(|| self.mistakes.last_change.clone())
+            .or_else(|| self.has_strayed.then(|| texts::OTHER_COMMAND.map(str::to_owned)))
+    }
+
+    pub(super) fn step_view(&self) -> PlayerStep {
         let step = self.step();
         let record = self.record();
         let phase = self.phase();
@@ -178,6 +228,12 @@ impl Player {
             recap: once_done(&exercise.recap),
         }
     }
+}
+
+/// Returns the output of a check's command, if it has no room beside the goal.
+fn long_output(result: &CheckResult) -> Option<&str> {
+    let Reading::Output(line) = &result.reading else { return None };
+    Some(line.as_str()).filter(|it| it.chars().count() > OUTPUT_BESIDE_MAX && !result.is_brief)
 }
 
 /// Returns each choice's headline: its value, unless the question's command made the values up.

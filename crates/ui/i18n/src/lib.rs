@@ -49,6 +49,7 @@ pub mod raft;
 pub mod raft_labels;
 pub mod raft_steps;
 pub mod raft_terms;
+pub mod roles;
 mod sentence;
 pub mod sessions;
 pub mod share;

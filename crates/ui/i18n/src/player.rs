@@ -18,6 +18,7 @@ crate::texts! {
     NOT_SET = "not set", "설정 안 됨";
     AS_REQUIRED = "as required", "일치";
     DIFFERS = "differs", "다름";
+    EXISTS = "exists", "있음";
     found_of(found: usize, wanted: usize) = "{found} of {wanted}", "{wanted}개 중 {found}개";
     found(found: usize) = "{found} found", "{found}개";
     broke_after(seconds: u64) =
@@ -33,6 +34,28 @@ crate::texts! {
     was_turned_off(name: &str) =
         "You turned off `{name}`. If that was a mistake, press **Reset**.",
         "`{name}`의 전원을 껐습니다. 실수였다면 **초기화**를 누르세요.";
+    command_failed(error: &str) = "Your last command failed: `{error}`",
+        "마지막 명령이 실패했습니다: `{error}`";
+    no_such_program(name: &str) = "Your last command did not run: the shell has no `{name}`.",
+        "마지막 명령이 실행되지 않았습니다. 셸에 `{name}` 명령이 없습니다.";
+    in_other_namespace(kind: &str, name: &str, own: &str, wanted: &str) =
+        "Your {kind} `{name}` is in the namespace `{own}`. It belongs in `{wanted}`.",
+        "{kind} `{name}`{이} `{own}` 네임스페이스에 있습니다. `{wanted}` 네임스페이스에 만들어야 합니다.";
+    has_other_name(kind: &str, own: &str, wanted: &str) =
+        "You created the {kind} `{own}`. The check looks for one named `{wanted}`.",
+        "{kind} `{own}`{을} 만들었습니다. 검사 대상의 이름은 `{wanted}`입니다.";
+    has_other_value(field: &str, name: &str, own: &str, wanted: &str) =
+        "You set `{field}` of `{name}` to `{own}`. The goal needs `{wanted}`.",
+        "`{name}`의 `{field}`에 설정한 값은 `{own}`입니다. 목표 값은 `{wanted}`입니다.";
+    has_fault(kind: &str, name: &str, cause: &str) = "Your {kind} `{name}` does not work. {cause}",
+        "{kind} `{name}`에 문제가 있습니다. {cause}";
+    set_in_vain(field: &str, kind: &str, name: &str, value: &str) =
+        "You set `{field}` of the {kind} `{name}` to `{value}`. This check still fails.",
+        "{kind} `{name}`의 `{field}`에 설정한 값은 `{value}`입니다. 이 검사는 아직 통과하지 못했습니다.";
+    changed_in_vain(kind: &str, name: &str) =
+        "Your {kind} `{name}` is stored. This check still fails.",
+        "{kind} `{name}`{은} 저장되었습니다. 이 검사는 아직 통과하지 못했습니다.";
+    check_printed(line: &str) = "The check found: `{line}`", "검사 결과: `{line}`";
     replaces_file(name: &str) = "This command replaces what you have in {name}.",
         "이 명령은 {name}의 내용을 덮어씁니다.";
     REPLACE = "Replace it", "덮어쓰기";

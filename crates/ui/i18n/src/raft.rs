@@ -230,5 +230,7 @@ pub const fn member_action(action: MemberAction) -> Texts {
         MemberAction::FullDisk(false) => FREE_DISK,
         MemberAction::CorruptSnapshot => CORRUPT,
         MemberAction::Wipe => WIPE,
+        MemberAction::Answer(true) => crate::roles::ACCEPT,
+        MemberAction::Answer(false) => crate::roles::REFUSE,
     }
 }

@@ -14,9 +14,13 @@ crate::texts! {
     check_title(file: &str) = "Check {file}", "{file} 검사";
     CHECKING = "Playing the lesson, its solutions and its wrong attempts…",
         "레슨과 풀이, 오답을 차례로 실행하는 중…";
-    CHECK_PASSED = "The lesson passes: every goal is reached, every solution is accepted, and every \
-        wrong attempt is refused.",
-        "검사를 통과했습니다. 목표에 모두 도달하고, 풀이는 모두 통과하며, 오답은 모두 걸러집니다.";
+    CHECK_PASSED = "The lesson plays to its end, and every goal is reached.",
+        "레슨이 끝까지 실행되고 목표에 모두 도달합니다.";
+    check_tried(accepted: usize, refused: usize) =
+        "Solutions accepted: {accepted}. Wrong attempts refused: {refused}. No other attempt was \
+         tried, so add `also` and `wrong` lines for those that you expect.",
+        "통과한 풀이는 {accepted}개, 걸러 낸 오답은 {refused}개입니다. 그 밖의 답은 시도하지 않았습니다. \
+         예상되는 답은 `also`와 `wrong` 줄로 추가하세요.";
     check_failed(count: usize) = "The lesson does not pass. Errors: {count}",
         "검사를 통과하지 못했습니다. 오류 {count}개";
     NO_STEPS = "This script has no beat or task.", "이 스크립트에는 beat나 task가 없습니다.";
@@ -61,9 +65,10 @@ crate::texts! {
     task(number: usize) = "Task {number}", "과제 {number}";
     column(number: usize) = "Column {number}", "{number}열";
     NOT_REACHED = "Not reached", "미도달";
-    NOT_SOLVED = "Not solved", "미해결";
+    NOT_SOLVED = "Not solved", "미완료";
+    ADDED_LATER = "Added to the lesson later", "제출 이후에 추가된 과제";
     NOT_JUDGED = "Cannot be judged", "판정 불가";
-    partly_solved(percent: u8) = "Partly, {percent}%", "부분 해결 {percent}%";
+    partly_solved(percent: u8) = "Partly, {percent}%", "일부 완료 {percent}%";
     CELL_OPENS = "A cell opens that attempt.", "칸을 누르면 그 풀이가 열립니다.";
     SAVE_CSV = "Save as CSV", "CSV로 저장";
     CLEAR = "Clear", "비우기";
@@ -117,6 +122,7 @@ pub fn grade(grade: &Grade, lang: Lang) -> String {
         TaskState::Unsolved if grade.percent == 0 => NOT_SOLVED[lang].to_owned(),
         TaskState::Unsolved => partly_solved(grade.percent).text(lang),
         TaskState::Undecided => NOT_JUDGED[lang].to_owned(),
+        TaskState::AddedLater => ADDED_LATER[lang].to_owned(),
         TaskState::Solved => course::OUTCOME_SOLVED[lang].to_owned(),
     }
 }

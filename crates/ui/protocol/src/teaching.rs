@@ -38,6 +38,9 @@ pub struct LessonCheck {
     pub warnings: Vec<ScriptDiagnostic>,
     /// The line of each step that asks, and the cluster's answer.
     pub answers: Vec<(u32, String)>,
+    /// The number of solutions that were accepted, and of wrong attempts that were refused.
+    pub accepted: usize,
+    pub refused: usize,
 }
 
 /// The file among the lessons that holds their earlier versions.

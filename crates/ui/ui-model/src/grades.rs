@@ -40,7 +40,7 @@ pub fn csv(
     let mut text = "\u{feff}".to_owned() + &line(&head);
     for (row, submission) in rows.iter().zip(submissions) {
         let grades = row.grades.as_deref().unwrap_or_default();
-        let judged = |at: usize| grades.get(at).filter(|it| it.state != TaskState::Undecided);
+        let judged = |at: usize| grades.get(at).filter(|it| it.counts());
         let percent = |at: usize| judged(at).map(|it| it.percent.to_string());
         let mut cells = vec![row.learner.clone()];
         cells.extend((0..lesson.tasks.len()).map(|at| percent(at).unwrap_or_default()));

@@ -11,6 +11,9 @@ use smol_str::SmolStr;
 use crate::Bilingual;
 use crate::subject::{Location, ObjectId, Part};
 
+/// Maximum number of a queue's earlier beats that keep their trails and words.
+const TRAILS_MAX: usize = 2;
+
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum BeatKind {
     /// A write goes from the program through the API server into etcd.
@@ -136,4 +139,15 @@ pub struct Motion {
     pub controller: Option<Bilingual<SmolStr>>,
     /// Whether a story is open, so that the map shows each watcher's second lane.
     pub has_lanes: bool,
+    /// The beats of a lesson's step, which the page plays once before it draws the rest.
+    pub queue: Vec<Beat>,
+}
+
+impl Motion {
+    /// Returns what is drawn while the beat with this index in the queue runs.
+    pub fn playing(&self, at: usize) -> Option<Self> {
+        let running = Some(self.queue.get(at)?.clone());
+        let done = self.queue[at.saturating_sub(TRAILS_MAX)..at].to_vec();
+        Some(Self { done, running, has_lanes: true, ..Self::default() })
+    }
 }

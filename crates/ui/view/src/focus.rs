@@ -6,7 +6,7 @@ use smol_str::SmolStr;
 use crate::pod::{PodDisplayState, PodView};
 use crate::pod_card::ProbeKind;
 use orrery_bundle::picture::{
-    BEATS, CHOICE, EVERYTHING, OUTPUT, RULES, STAGE, TAB, is_unknown_component,
+    BEATS, CHOICE, EVERYTHING, OUTPUT, RULES, STAGE, TAB, YOU, is_unknown_component,
 };
 pub use orrery_bundle::picture::{PARTS, SETTINGS, is_setting};
 
@@ -136,6 +136,9 @@ pub struct Focus {
     /// The value of a figure's control that the step belongs to, as `NAME: VALUE`; may be empty.
     #[doc(hidden)]
     pub choice: SmolStr,
+    /// The component whose job the learner does; may be empty.
+    #[doc(hidden)]
+    pub role: SmolStr,
 }
 
 impl Focus {
@@ -157,6 +160,7 @@ impl Focus {
             TAB => self.tab = values.into(),
             STAGE => self.stages = names.map(SmolStr::from).collect(),
             CHOICE => self.choice = values.into(),
+            YOU => self.role = values.into(),
             OUTPUT => self.output.push(values.into()),
             _ => {}
         }
@@ -196,6 +200,16 @@ impl Focus {
             .min_by_key(|pod| {
                 (pod.name != name, pod.look == PodDisplayState::Terminating, &pod.name)
             })
+    }
+
+    /// Returns the program in whose place the learner is drawn.
+    #[doc(hidden)]
+    pub fn replaced_program(&self) -> Option<crate::subject::Part> {
+        match self.role.as_str() {
+            "" => None,
+            "scheduler" => Some(crate::subject::Part::Scheduler),
+            _ => Some(crate::subject::Part::Controllers),
+        }
     }
 
     /// Returns whether a part or a node is left out.

@@ -31,6 +31,8 @@ pub fn terminal_height(lesson: &PlayerView, is_raft: bool) -> Option<f64> {
     let step = &lesson.step;
     let texts = &step.texts[0];
     let is_task = step.phase == Phase::Working || !texts.goals.is_empty();
+    // Buttons solve a task in the Raft view whose solution types nothing.
+    let is_task = is_task && (step.has_commands || !is_raft);
     if is_task && lesson.total == 1 {
         return Some(WORK_HEIGHT);
     }

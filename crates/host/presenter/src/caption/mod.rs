@@ -95,7 +95,8 @@ impl Situation<'_> {
     /// Returns the caption on the cluster as it is.
     pub(crate) fn of_cluster(mut self, problem: Option<&WorstProblem>) -> Caption {
         let pods = pods_state(self.cx.pictures.current(), self.rollouts);
-        let story = self.latest.map(|it| CaptionButton::StepThrough(it.narration.subject.clone()));
+        let story = self.latest.filter(|_| !self.has_lesson);
+        let story = story.map(|it| CaptionButton::StepThrough(it.narration.subject.clone()));
         if self.latest.is_some_and(|it| self.is_resolved(it)) {
             self.latest = None;
         }

@@ -284,6 +284,8 @@ fn is_side_effect(it: Reading<'_>, act: &Act) -> bool {
     let is_update = matches!(act.action, Action::Status | Action::Updated);
     match &*act.object.id.kind {
         "CustomResourceDefinition" => act.action == Action::Status,
+        // That is what a Binding asks for.
+        "Pod" if matches!(act.action, Action::Scheduled(_)) => false,
         // A raw request does not say what it is for.
         kind if asked.path.is_some() => matches!(kind, "IPAddress" | "APIService"),
         kind => kind != asked.resource.info().kind || is_update && asked.verb == "create",

@@ -34,7 +34,10 @@ impl Presenter {
         self.derived.consent.forbid(&line);
         self.session.settle();
         let cluster = self.session.cluster();
-        if !cluster.terminal().is_ready(cluster.now()) && !cluster.terminal().quits_editor(&line) {
+        let terminal = cluster.terminal();
+        let is_queued =
+            self.derived.interactive().is_some_and(|it| it.waits_for_shell(cluster, &line));
+        if !terminal.is_ready(cluster.now()) && !terminal.quits_editor(&line) && !is_queued {
             self.execute(Command::Shell(ShellAction::Free));
         }
         self.send_to_shell(Command::Type { line });

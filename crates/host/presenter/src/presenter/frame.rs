@@ -48,6 +48,7 @@ impl Presenter {
             })
             .or_else(|| self.player().run_playback(budget))
             .or_else(|| self.walkthrough().advance(budget))
+            .or_else(|| self.wait_for_answer(budget))
             .or_else(|| self.play_raft_steps(budget))
             .unwrap_or_else(|| playhead!(self).run_slice(budget));
         self.js_api.update_watches(&self.session);
@@ -117,6 +118,13 @@ impl Presenter {
             && self.derived.interactive().is_none()
             && self.derived.tutorial.is_none();
         self.derived.raft_playback.take_over(applies, &mut self.work);
+    }
+
+    /// Lets `budget` pass without simulating, while a member's request waits for the user.
+    fn wait_for_answer(&self, budget: Duration) -> Option<Slice> {
+        let is_at_play = self.work == Work::Play && self.session.is_at_head();
+        let is_waiting = is_at_play && crate::raft::manual::awaits_answer(self.session.cluster());
+        is_waiting.then(|| Slice { simulated: budget, ..Slice::default() })
     }
 
     /// Plays by steps for `budget`; `None` if that is off, or other work is under way.

@@ -14,6 +14,7 @@ use super::Presenter;
 use crate::caption::Situation;
 use crate::context::context;
 use crate::raft::sandbox::is_sandbox;
+use crate::story::exercise::Role;
 use crate::story::live::Latest;
 use crate::walkthrough::ShownStep;
 use crate::work::Work;
@@ -63,17 +64,35 @@ impl Presenter {
 
     /// Lets the narrator read some new records. Returns whether more are waiting.
     ///
-    /// A lesson has its own words, and a large cluster's caption has counts already.
+    /// A narrated lesson has its beats already, and a large cluster's caption its counts.
     pub(super) fn narrate(&mut self) -> bool {
+        let since = self.step_since();
         let is_silent = self.work == Work::Boot
-            || self.has_lesson()
+            || self.has_lesson() && since.is_none()
             || self.pictures.loads().is_some()
             || is_sandbox(&self.session);
         if is_silent {
             self.derived.live.stop();
             return false;
         }
-        !self.session.is_seeking() && self.derived.live.read(&self.session)
+        if self.session.is_seeking() {
+            return false;
+        }
+        since.into_iter().for_each(|since| self.derived.live.include_step(&self.session, since));
+        self.derived.live.read(&self.session)
+    }
+
+    /// Returns the position from which a lesson with tasks shows what travelled.
+    fn step_since(&self) -> Option<u64> {
+        self.derived.interactive().filter(|_| !self.has_puzzle())?.told_since(&self.session)
+    }
+
+    fn step_motion(&mut self) -> Option<Arc<Motion>> {
+        let since = self.step_since().filter(|_| !self.raft.is_open)?;
+        let player = self.derived.interactive()?;
+        let is_acting = player.watched_since().is_none();
+        let role = player.replaced_program().map(|place| Role { place, is_acting });
+        Some(self.derived.live.step_motion(&self.session, since, role))
     }
 
     pub(super) fn emit_story(&mut self) {
@@ -84,7 +103,11 @@ impl Presenter {
     /// Returns what has just happened, unless steps or a drill leave no room for it.
     fn latest(&self) -> Option<&Latest> {
         let is_free = self.derived.told.story.is_none() && !self.raft.is_open;
-        self.derived.live.latest().filter(|_| is_free && !self.has_puzzle())
+        let latest = self.derived.live.latest().filter(|_| is_free && !self.has_puzzle())?;
+        let Some(player) = self.derived.interactive() else { return Some(latest) };
+        // A failure's sentence could be the answer to the task.
+        let is_secret = latest.failure.is_some() && player.poses_task();
+        (latest.begin >= self.step_since()? && !is_secret).then_some(latest)
     }
 
     /// Adds what the map marks while it lights the path of what has just happened: the pods that
@@ -103,7 +126,9 @@ impl Presenter {
     fn fresh(&self) -> Option<&Latest> {
         let now = self.session.cluster().now();
         let is_stepping = !self.derived.told.event.parts.is_empty();
-        self.latest().filter(|it| it.is_fresh(now) && !is_stepping && !self.has_played(it))
+        // A lesson's step chooses its own highlights.
+        let latest = self.latest().filter(|_| !self.has_lesson());
+        latest.filter(|it| it.is_fresh(now) && !is_stepping && !self.has_played(it))
     }
 
     fn has_played(&self, latest: &Latest) -> bool {
@@ -116,10 +141,12 @@ impl Presenter {
         if self.session.is_seeking() {
             return;
         }
-        let narration =
-            self.latest().filter(|it| !self.has_played(it)).map(|it| it.narration.clone());
+        let listed = self.latest().filter(|it| !self.has_played(it) && !self.has_lesson());
+        let narration = listed.map(|it| it.narration.clone());
+        let of_lesson = step.is_none().then(|| self.step_motion()).flatten();
         let path = || self.fresh().map(Latest::path).unwrap_or_default();
-        let motion = Arc::new(step.map_or_else(path, ShownStep::motion));
+        let motion =
+            of_lesson.unwrap_or_else(|| Arc::new(step.map_or_else(path, ShownStep::motion)));
         let caption = Arc::new(self.caption(step));
         let told = &mut self.derived.told;
         emit(&mut told.narration, narration, Change::Narration, &mut self.out);

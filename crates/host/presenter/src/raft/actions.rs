@@ -59,6 +59,9 @@ pub(crate) fn commands(action: &RaftAction, session: &Session) -> Vec<Command> {
                 }
                 MemberAction::CorruptSnapshot => cluster::MemberAction::CorruptSnapshot,
                 MemberAction::Wipe => cluster::MemberAction::Wipe,
+                MemberAction::Answer(is_granted) => {
+                    cluster::MemberAction::Answer { is_granted: *is_granted }
+                }
             };
             vec![Command::Member { host: host.to_string(), deed: action }]
         }

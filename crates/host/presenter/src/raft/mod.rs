@@ -6,6 +6,7 @@
 pub(crate) mod actions;
 mod etcd_log;
 pub(crate) mod log;
+pub(crate) mod manual;
 pub(crate) mod messages;
 pub(crate) mod playback;
 pub(crate) mod sandbox;
@@ -141,6 +142,7 @@ impl RaftState {
             arrived: paused.and_then(last_arrival).filter(is_drawn),
             messages: messages.into_iter().filter(is_drawn).collect(),
             voters: voters(cluster, leader),
+            manual: manual::view(cluster),
             members,
             window,
             startup: if is_starting { 0 } else { startup_end(cluster) },

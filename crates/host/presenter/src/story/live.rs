@@ -12,7 +12,9 @@ use orrery_tutorial::runner::own_purpose;
 use orrery_view::beat::{Beat, BeatKind, Motion};
 use orrery_view::story::{Narration, Sentence};
 use orrery_view::subject::{ObjectId, Subject};
+use orrery_view::walkthrough::Step;
 
+use super::exercise::{Role, StepMotion};
 use crate::lookup::all_served;
 use crate::names::{addon_name, id_of_ref, instant, is_addon_workload};
 use crate::narrator::{self, Action, Narrator, Outline, Root};
@@ -32,6 +34,7 @@ pub(crate) struct Live {
     latest: Option<Latest>,
     /// The story that has played unasked, and need not be told again.
     pub played: Option<Subject>,
+    step_motion: StepMotion,
 }
 
 /// The latest story at the moment shown.
@@ -58,6 +61,8 @@ pub(crate) struct Latest {
     pub is_stalled: bool,
     /// The time of its latest act.
     pub at: Time,
+    /// The position at which it began.
+    pub begin: u64,
 }
 
 pub(crate) struct FailedPod {
@@ -89,6 +94,26 @@ impl Live {
         if first != RecordId::NONE && self.narrator.as_ref().is_none_or(|it| it.first() > first) {
             self.restart(session, first);
         }
+    }
+
+    /// Makes sure of the same for a lesson's step that began at this position, unless it is long.
+    pub(crate) fn include_step(&mut self, session: &Session, since: u64) {
+        let first = session.timeline().first_at(since);
+        if session.cluster().next_record().0.saturating_sub(first.0) < BACKLOG_MAX {
+            self.narrator.take_if(|it| !it.is_valid_for(session));
+            self.include(session, first);
+        }
+    }
+
+    /// Returns what has travelled in that step.
+    pub(crate) fn step_motion(
+        &mut self,
+        session: &Session,
+        since: u64,
+        role: Option<Role>,
+    ) -> Arc<Motion> {
+        let narrator = self.narrator.as_ref();
+        narrator.map_or_default(|it| self.step_motion.update(it, session, since, role))
     }
 
     fn restart(&mut self, session: &Session, first: RecordId) {
@@ -142,6 +167,7 @@ impl Live {
                 && outline.scenes.first().is_some_and(|it| !it.act.is_failure()),
             is_stalled: outline.open_failure().is_some_and(|it| it.act.action == Action::Stalled),
             at,
+            begin: thread.begin.position,
         });
     }
 }
@@ -153,27 +179,32 @@ impl Latest {
 
     /// Returns the beat that stands for each step on the map, with the step's number.
     pub(crate) fn path(&self) -> Motion {
-        let is_outcome = |it: &&Beat| {
-            matches!(
-                it.kind,
-                BeatKind::Write
-                    | BeatKind::Refused
-                    | BeatKind::Missed
-                    | BeatKind::Call
-                    | BeatKind::Stuck
-                    | BeatKind::Connect
-                    | BeatKind::Lease
-            )
-        };
         let Narration { steps, key, .. } = &*self.narration;
-        let outcomes = steps.iter().map(|it| it.beats.iter().rfind(is_outcome).cloned());
         Motion {
-            path: (1..).zip(outcomes).filter_map(|(number, beat)| Some((number, beat?))).collect(),
+            path: path(steps),
             key: key.map(|at| at + 1),
             controller: key.and_then(|at| steps.get(at)?.story()?.controller.clone()),
             ..Motion::default()
         }
     }
+}
+
+/// Returns the beat that stands for each step, with the step's number.
+pub(super) fn path(steps: &[Step]) -> Vec<(usize, Beat)> {
+    let is_outcome = |it: &&Beat| {
+        matches!(
+            it.kind,
+            BeatKind::Write
+                | BeatKind::Refused
+                | BeatKind::Missed
+                | BeatKind::Call
+                | BeatKind::Stuck
+                | BeatKind::Connect
+                | BeatKind::Lease
+        )
+    };
+    let outcomes = steps.iter().map(|it| it.beats.iter().rfind(is_outcome).cloned());
+    (1..).zip(outcomes).filter_map(|(number, beat)| Some((number, beat?))).collect()
 }
 
 fn failed_pod(outline: &Outline<'_>) -> Option<FailedPod> {

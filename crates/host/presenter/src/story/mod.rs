@@ -3,11 +3,13 @@
 //! `live` tells what has just happened while time runs on. To step through a story, `lookahead`
 //! lets the narrator read a copy of the session to the story's end, and adds the `hops` of the
 //! command's own requests and its `replication` in etcd. `first` decides which Apply plays unasked.
-//! `write` follows one stored step into the members' logs, and `lesson` gives a lesson its beats.
+//! `write` follows one stored step into the members' logs, and `lesson` gives a narrated lesson its
+//! beats. `exercise` does so for a lesson with tasks.
 //!
 //! Invariant: the session itself runs no further than the steps that were shown, and a story adds
 //! neither a command nor a branch.
 
+pub(crate) mod exercise;
 mod first;
 mod hops;
 pub(crate) mod lesson;

@@ -88,6 +88,8 @@ pub enum TaskState {
     Solved,
     /// A lab's check needs something that the simulation lacks.
     Undecided,
+    /// The lesson got the task after the hand-in was made.
+    AddedLater,
 }
 
 /// The reason why a hand-in, or every hand-in, has no grades.
@@ -147,6 +149,12 @@ impl Grade {
         Self { state, percent: 0, checks: Vec::new(), attempt: String::new() }
     }
 
+    /// Returns whether the task is a part of the hand-in's total.
+    #[doc(hidden)]
+    pub const fn counts(&self) -> bool {
+        !matches!(self.state, TaskState::Undecided | TaskState::AddedLater)
+    }
+
     /// Returns the grade of a task that is known to be solved.
     pub const fn solved() -> Self {
         Self { state: TaskState::Solved, percent: 100, checks: Vec::new(), attempt: String::new() }
@@ -161,8 +169,7 @@ impl GradeRow {
 
     /// Returns the mean credit of the tasks that could be judged, from 0 to 100.
     pub fn percent(&self) -> Option<u8> {
-        let judged =
-            self.grades.as_ref().ok()?.iter().filter(|it| it.state != TaskState::Undecided);
+        let judged = self.grades.as_ref().ok()?.iter().filter(|it| it.counts());
         let sum: usize = judged.clone().map(|grade| usize::from(grade.percent)).sum();
         sum.checked_div(judged.count()).map(|mean| mean as u8)
     }

@@ -71,6 +71,9 @@ pub struct RaftView {
     /// The message that the last event delivered or lost, while time stands still.
     #[doc(hidden)]
     pub arrived: Option<RaftMessage>,
+    /// The member whose votes and entries the user answers.
+    #[doc(hidden)]
+    pub manual: Option<ManualMember>,
     /// The columns of a cluster's logs; empty where each entry of the window has its own.
     #[doc(hidden)]
     pub columns: Vec<LogColumn>,
@@ -143,6 +146,27 @@ pub struct RaftMember {
     pub known: Option<FollowerProgress>,
     /// The log entries within the window.
     pub cells: Arc<[LogCell]>,
+}
+
+/// A member whose votes and entries the user answers.
+#[doc(hidden)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct ManualMember {
+    /// The member's index.
+    pub at: usize,
+    pub request: Option<PeerRequest>,
+}
+
+/// A request that waits for the user's answer, beside what they must compare it with.
+#[doc(hidden)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct PeerRequest {
+    /// The index of its sender.
+    pub from: usize,
+    pub is_vote: bool,
+    pub title: crate::Bilingual,
+    /// Each fact's name, with the sender's value and the member's own.
+    pub facts: Vec<crate::Bilingual<[String; 3]>>,
 }
 
 /// The indexes that mark the progress of a member's log.
@@ -340,6 +364,8 @@ pub enum MemberAction {
     Wipe,
     /// Starts a stopped member from the state on its disk.
     Start,
+    /// Grants or refuses the oldest request that waits for the user.
+    Answer(bool),
 }
 
 impl MemberAction {

@@ -49,7 +49,11 @@ fn a_failed_check_explains_itself_after_a_try_and_a_watched_action_costs_nothing
     page.enter("kubectl scale deployment web --replicas=3");
     page.play(10);
     page.work();
-    assert_eq!(reason(&page, 0), "Only `3` pods are ready.");
+    assert_eq!(reason(&page, 0), "`web` asks for three pods. The task needs four.");
+    page.enter("kubectl scale deployment web --replicas=2");
+    page.play(10);
+    page.work();
+    assert_eq!(reason(&page, 0), "Only `2` pods are ready.");
     page.enter("kubectl scale deployment web --replicas=4");
     page.play(10);
     page.work();
@@ -178,7 +182,9 @@ fn an_action_explains_another_command_and_a_deletion_that_is_not_its_own() {
         action A\n$ kubectl delete pods --all; kubectl create ns a\ngoal namespace/a\ngoal namespace/b\n";
     for (line, expected) in [
         ("kubectl get pods", ""),
-        ("kubectl create ns c", "What you did has not reached"),
+        ("touch a", "What you did has not reached"),
+        ("kubectl create ns b", "Your Namespace `b` is stored."),
+        ("kubectl create ns c", "You created the Namespace `c`."),
         ("kubectl delete deploy web", "You deleted the Deployment `web`."),
     ] {
         let mut page = Page::opened(script);

@@ -91,6 +91,17 @@ fn a_hand_in_is_graded_against_the_version_that_it_was_made_with() {
 }
 
 #[test]
+fn a_task_that_was_added_later_does_not_lower_a_grade() {
+    let longer =
+        format!("{TWO_TASKS}task Later\n$ kubectl create ns later\ngoal namespace/later\n");
+    let hand_in = HandIn { source: "a.orrery".into(), text: Page::after(&[BOTH]).hand_in() };
+    let before = Teaching::default().grade(TWO_TASKS.into(), &[], &hand_in).unwrap();
+    let after = Teaching::default().grade(longer, &[TWO_TASKS.into()], &hand_in).unwrap();
+    assert_eq!(after.percent(), before.percent());
+    assert_eq!(after.grades.unwrap()[2].state, TaskState::AddedLater);
+}
+
+#[test]
 fn an_open_task_is_graded_at_the_moment_on_the_screen_and_only_from_its_start() {
     let mut teaching = Teaching::default();
     let mut percent =

@@ -1,5 +1,6 @@
 //! Tests of the lesson player.
 
+mod beats;
 mod challenges;
 mod checks;
 mod grading;
