@@ -33,6 +33,37 @@ test("a click asks before it overwrites the learner's file, and a replaced text 
     await see(page, ".cm-content", "# mine once more");
   }));
 
+test("a step plays its beats in turn, from the learner in the scheduler's place", () => {
+  const binding = '{"apiVersion":"v1","kind":"Binding","metadata":{"name":"web"},"target":{"name":"node-1"}}';
+  const command = `echo '${binding}' | kubectl create -f -`;
+  const setup = "cluster bare\nnodes 1\nstop kube-scheduler master\n$ kubectl run web --image=nginx\n";
+  const task = `task Bind\nshow you scheduler\n$ ${command}\ngoal pod/default/web status.phase is Running\n`;
+  const hash = `lesson=${encodeURIComponent(setup + task)}`;
+  return playground.visit({ size: sizes.laptop, hash, motion: "no-preference", paused: false }, async (page) => {
+    await see(page, '[data-part="scheduler"]', "as the scheduler");
+    await run(page, command);
+    await page.locator(".motion__trail--write.motion__trail--running").waitFor({ state: "attached" });
+    await page.locator(".motion__trail--watch.motion__trail--running").waitFor({ state: "attached" });
+    await page.locator(".motion__label i").first().waitFor();
+    await solved(page).waitFor();
+  });
+});
+
+test("the learner answers a member's request by keyboard", () => {
+  const setup =
+    "cluster etcd\nmasters 3\n$ etcdctl move-leader 3\nuntil 3 etcd leader is m3\n" +
+    "etcd-flags election=2s spread=50s pre-vote=false check-quorum=false\netcd m3 crash-stop\nwait 100ms\n" +
+    "etcd m2 manual\netcd m1 timeout\nuntil etcd/m2 unanswered is m1\n";
+  const hash = `lesson=${encodeURIComponent(`${setup}task Vote\netcd m2 grant\ngoal etcd/m1 role is leader\n`)}`;
+  return playground.visit({ size: sizes.laptop, hash, paused: false }, async (page) => {
+    await see(page, "#raft-request", "m1 asks for your vote");
+    await see(page, "#raft-member-1", "You");
+    await assertAccessible(page);
+    await button(page, "Grant the vote").press("Enter");
+    await solved(page).waitFor();
+  });
+});
+
 test("Next asks before the solution's file replaces the learner's", () => {
   const file = (/** @type {string} */ text) => `file a.txt <<EOF\n${text}\nEOF\n`;
   const task = `task Write\nshow files a.txt\n${file("solution")}$ kubectl create ns a\ngoal namespace/a\n`;

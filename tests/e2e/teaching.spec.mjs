@@ -124,7 +124,7 @@ test("a teacher writes, tries and embeds a lesson, and reads a right and a wrong
   });
   assert.ok(!lesson.includes("deployment.yaml"), lesson);
 
-  const right = { name: "김민준", command: SOLUTION, met: 2 };
+  const right = { name: "김민준", command: SOLUTION, met: 3 };
   const file = await attempt(lesson, right, (page) => saved(page, "Save as file"));
   const wrong = { name: "=Lee <b>", command: "kubectl scale deploy web --replicas=4; kubectl create service clusterip web --tcp=9:9", met: 1 };
   const link = await attempt(lesson, wrong, async (page) => {
@@ -141,10 +141,10 @@ test("a teacher writes, tries and embeds a lesson, and reads a right and a wrong
     const csv = (await saved(page, "Save as CSV")).split("\r\n");
     assert.deepEqual(csv.slice(0, 2), ["\ufeffLearner,Task 1: Your turn,Total,Notes,File", "김민준,100,100,,a.orrery"]);
     assert.match(csv[2], /^,,,.+,b\.orrery$/);
-    assert.equal(csv[3], "'=Lee <b>,50,50,,c.txt");
-    await button(page, "Partly, 50%").click();
+    assert.equal(csv[3], "'=Lee <b>,33,33,,c.txt");
+    await button(page, "Partly, 33%").click();
     await see(page, ".player__learner", "Hand-in of =Lee <b>");
-    await see(page, ".player__count", "1 of 2");
+    await see(page, ".player__count", "1 of 3");
     await button(page, "Back to the table").click();
     await button(page, "Solved").waitFor();
 
@@ -155,7 +155,7 @@ test("a teacher writes, tries and embeds a lesson, and reads a right and a wrong
     await see(page, "#grades-status", "7 of 7 done");
     const wide = (await saved(page, "Save as CSV")).split("\r\n");
     assert.equal(wide[0], `${csv[0]},학번,Note`);
-    assert.equal(wide[4], "'=Lee <b>,50,50,,form.csv:2,01,'=1");
+    assert.equal(wide[4], "'=Lee <b>,33,33,,form.csv:2,01,'=1");
     assert.match(wide[5], /^,,,This row has no link.+,02,late /);
     assert.match(wide[6], /stored on the learner's device.+,03,$/);
     assert.equal(wide[7], "김민준,100,100,,mailed.orrery,,");

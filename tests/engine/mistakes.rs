@@ -64,7 +64,7 @@ fn a_challenge_names_the_learner_s_own_fault_and_not_the_planted_one() {
     let [own, planted, value] =
         sentences(true, [&mistyped, &restarted, &SETTINGS.replace("25", "26")]);
     assert!(
-        own.starts_with("Your Deployment `web` does not work.") && own.contains("1.288"),
+        own.starts_with("Your Deployment `web` has a problem.") && own.contains("1.288"),
         "{own}"
     );
     assert_eq!(planted, "General.");

@@ -8,7 +8,7 @@ use orrery_i18n::narrator;
 use orrery_view::beat::BeatKind;
 
 use super::MapContext;
-use super::part::{glyph, words};
+use super::part::{focus_part, glyph, words};
 use super::system_pods::SystemPodsToggle;
 use crate::derived::memo;
 use crate::pod_card::cube;
@@ -22,12 +22,15 @@ pub(super) fn legend(cx: MapContext, scene: Scene) -> AnyView {
     let lang = cx.lang;
     let agent = move |part: Part| {
         let name = move || words(part, lang.get()).0;
-        view! { <li>{glyph(part.short())}{name}</li> }
+        let is_drawn = memo(move || cx.store.focus.with(|it| it.shows(focus_part(part))));
+        move || is_drawn.get().then(|| view! { <li>{glyph(part.short())}{name}</li> })
     };
     let colors = memo(move || rollout_colors(cx.store));
+    let has_trails =
+        memo(move || cx.mode.has_lesson() && cx.store.motion.with(|it| !it.done.is_empty()));
     let revisions = move || {
         let lang = lang.get();
-        if scene.has_story.get() {
+        if scene.has_story.get() || has_trails.get() {
             let entry = |kind: BeatKind, name: &'static str| {
                 view! { <li>{motion::key(kind)}{name}</li> }.into_any()
             };

@@ -116,6 +116,25 @@ impl Host {
         .into_any()
     }
 
+    /// Renders a barrier for the taints that the node's state does not explain. Only a lesson with
+    /// tasks has it, since it has no Details beside it. It could be a challenge's fault.
+    fn barrier(self) -> AnyView {
+        let Self { cx, name, .. } = self;
+        let text = memo(move || {
+            let is_open = cx
+                .store
+                .lesson
+                .with(|it| it.as_ref().is_some_and(|it| !it.is_narrated && !it.hides_causes));
+            let taints =
+                super::scene::worker(cx.store, &name.get_value()).filter(|_| is_open)?.taints;
+            let own = taints.iter().find(|it| !it.starts_with("node.kubernetes.io/"))?;
+            Some(own.rsplit('/').next()?.to_owned())
+        });
+        let drawn =
+            move || text.get().map(|it| view! { <p class="map__barrier"><span>{it}</span></p> });
+        drawn.into_any()
+    }
+
     /// Renders what is unusual about the machine and its pods.
     pub(super) fn notes(self) -> AnyView {
         let Self { cx, name, state, pods, .. } = self;
@@ -187,6 +206,7 @@ pub(super) fn node(cx: MapContext, scene: Scene, name: SmolStr) -> AnyView {
                 <div class="map__agents">{agents}</div>
                 {floor::floor(cx, pods, scene.seats.into(), scene.detail.into())}
                 <p class="map__empty">{empty_note}</p>
+                {host.barrier()}
                 {host.notes()}
             </div>
             {super::zones::frame(cx, scene, name.clone())}

@@ -36,7 +36,7 @@ pub const STAGES: [&str; 15] = [
 /// The word after `show` with which a narrated lesson plays what travelled on the map.
 pub const BEATS: &str = "beats";
 
-/// The word after `show` with which a lesson draws the learner in the place of one of the [`ROLES`].
+/// The word after `show` with which a lesson draws the learner in one of the [`ROLES`].
 pub const YOU: &str = "you";
 
 /// The components whose job a learner can do.

@@ -26,6 +26,8 @@ pub struct WatchPrinter {
     named: Option<Key>,
     watch_only: bool,
     output_watch_events: bool,
+    /// Whether custom columns need no more header.
+    has_header: bool,
     phase: WatchPhase,
     printer: TablePrinter,
     /// The last row of each object, printed again when the object is deleted.
@@ -66,6 +68,7 @@ impl WatchPrinter {
             named,
             watch_only,
             output_watch_events,
+            has_header: false,
             phase: WatchPhase::Listing,
             printer: TablePrinter::with_remembered_widths(),
             rows: Map::default(),
@@ -82,6 +85,8 @@ impl WatchPrinter {
     ) -> Flow<Next> {
         match self.phase {
             WatchPhase::Listing => {
+                // `--no-headers` leaves that of custom columns out too.
+                self.has_header = options.no_headers;
                 let (objects, revision) = ctx.list(self.selection.clone())??;
                 if let Some(key) = self.named.as_ref().filter(|_| objects.is_empty()) {
                     ctx.get(self.selection.resource, key)??;
@@ -148,16 +153,20 @@ impl WatchPrinter {
     }
 
     /// Formats an object, or with `--output-watch-events` the event that carries it.
-    fn formatted(&self, format: &Format, event: &str, object: &Object) -> Result<Text, Error> {
+    fn formatted(&mut self, format: &Format, event: &str, object: &Object) -> Result<Text, Error> {
+        let needs_header = !std::mem::replace(&mut self.has_header, true);
         if !self.output_watch_events || *format == Format::Name {
-            return format.print(&[object.to_value()]);
+            return format.print_with(&[object.to_value()], needs_header);
         }
         let object = object.to_value();
         match format {
             Format::Json(_) => {
                 Ok(format!("{{\"type\":\"{event}\",\"object\":{}}}\n", object.to_json()).into())
             }
-            _ => format.print(&[Value::map([("object", object), ("type", event.into())])]),
+            _ => {
+                let event = Value::map([("object", object), ("type", event.into())]);
+                format.print_with(&[event], needs_header)
+            }
         }
     }
 

@@ -120,7 +120,8 @@ impl Index {
     /// Changes the watches among which one of `selection` belongs.
     fn change(&mut self, selection: &Selection, change: impl FnOnce(&mut Watches)) {
         let node = selection.fields.required("spec.nodeName");
-        let node = node.filter(|_| selection.resource == Resource::PODS);
+        // A pod without a node is offered to no node's watches.
+        let node = node.filter(|it| !it.is_empty() && selection.resource == Resource::PODS);
         let (groups, key) = match (node, selection.fields.required("metadata.name")) {
             (Some(node), _) => (&mut self.by_node, node),
             (None, Some(name)) => (&mut self.by_name, name),
@@ -175,5 +176,8 @@ mod tests {
         watchers.remove_client(id(1).0);
         assert_eq!(events(&watchers, pod("a"), None), [(0, "DELETED")]);
         assert_eq!(watchers.len(), 2);
+        watchers.add(id(3), watch(on("")));
+        assert_eq!(events(&watchers, None, pod("")), [(0, "ADDED"), (3, "ADDED")]);
+        assert_eq!(events(&watchers, pod(""), pod("a")), [(0, "MODIFIED"), (3, "DELETED")]);
     }
 }

@@ -55,8 +55,9 @@
 //! - `task` runs a task's checks on a scratch copy of the session (`Evaluation`), and
 //!   `check_lesson` plays every attempt against the same evaluation. `task::outcomes` compares the
 //!   cluster before and after a solution, for the goals of a draft and for the attempts that the
-//!   check makes up. `task::behavior` tries a draft's goals about permissions and requests. A `Question`'s answer is read from the cluster, and a `LessonStep` refers to a
-//!   moment on any branch.
+//!   check makes up. `task::behavior` tries a draft's goals about permissions and requests.
+//! - A `Question`'s answer is read from the cluster, and a `LessonStep` refers to a moment on any
+//!   branch.
 //! - `migration` converts a session of another version: it issues each command again by time, and
 //!   replaces stale generated names. It relies on the `Context` that a session records with each
 //!   command: whether the terminal was busy, and which object each name meant.

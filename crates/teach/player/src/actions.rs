@@ -220,6 +220,8 @@ impl Player {
     fn forget_results(&mut self) {
         (self.evaluation, self.evaluated, self.is_changed) = (None, None, true);
         self.monitored = None;
+        self.changes_checked = (0, 0);
+        self.is_outdated = false;
         self.states_read = None;
         self.files = None;
         self.fast_forward = Range::default();

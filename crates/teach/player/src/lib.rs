@@ -78,7 +78,11 @@ pub struct Player {
     results: Vec<Option<CheckResult>>,
     /// Whether the learner had changed anything when those results were read.
     has_tried: bool,
-    /// Whether that was, in an action, something other than its own commands.
+    /// The number of such changes at the start of the last evaluation, and of the last that ended.
+    changes_checked: (usize, usize),
+    /// Whether the learner has changed something since, so that those results may be wrong.
+    is_outdated: bool,
+    /// Whether the learner had, in an action, run something other than its own commands.
     has_strayed: bool,
     /// The sentence on what the learner had deleted or turned off by then.
     loss: Option<Bilingual>,
@@ -262,6 +266,8 @@ impl Player {
             states_read: None,
             results: Vec::new(),
             has_tried: false,
+            changes_checked: (0, 0),
+            is_outdated: false,
             has_strayed: false,
             loss: None,
             mistakes: Mistakes::default(),

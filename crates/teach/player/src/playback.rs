@@ -115,6 +115,7 @@ impl Player {
             if !self.is_drill() && !task.is_action {
                 task.checks.push(self.annotation_check.allowing(&self.record().baseline));
             }
+            self.changes_checked.0 = self.tries(session);
             self.follow_files(session);
             self.known = self.final_results(session);
             let evaluation = Evaluation::start(&task, session, true).knowing(&self.known);
@@ -134,7 +135,9 @@ impl Player {
         if !is_solved {
             self.update_states(session);
         }
-        let has_tried = self.changes(session).any(|it| !matches!(it, Command::Write { .. }));
+        self.changes_checked.1 = self.changes_checked.0;
+        self.note_outdated(session);
+        let has_tried = self.tries(session) > 0;
         self.is_changed |= has_tried != self.has_tried || !self.known.is_empty();
         self.has_tried = has_tried;
         let has_strayed = has_tried && self.is_action() && !self.follows_solution(session);
@@ -157,6 +160,18 @@ impl Player {
         }
         // The cluster may have changed meanwhile.
         !is_playing
+    }
+
+    /// Returns the number of the learner's commands that may have changed the cluster.
+    fn tries(&self, session: &Session) -> usize {
+        self.changes(session).filter(|it| !matches!(it, Command::Write { .. })).count()
+    }
+
+    fn note_outdated(&mut self, session: &Session) {
+        let is_outdated =
+            self.phase() == Phase::Working && self.tries(session) > self.changes_checked.1;
+        self.is_changed |= is_outdated != self.is_outdated;
+        self.is_outdated = is_outdated;
     }
 
     /// Reads the goals about objects again if they are old. A slow command of the evaluation would
@@ -272,6 +287,7 @@ impl Player {
         if self.is_exam {
             return false;
         }
+        self.note_outdated(session);
         if self.monitor_task(session) {
             return true;
         }

@@ -6,7 +6,8 @@ use super::mistakes::quoted;
 use orrery_cluster::{Command, Style};
 use orrery_i18n::{in_each, player as texts};
 use orrery_scenario::{
-    ANSWER, Action, Check, CheckResult, ExerciseText, FOUND, LessonStep, Question, Reading,
+    ANSWER, Action, Check, CheckResult, Condition, ExerciseText, FOUND, LessonStep, Question,
+    Reading,
 };
 use orrery_view::Bilingual;
 use orrery_view::flight::StepView;
@@ -93,6 +94,11 @@ impl Player {
     /// Returns what a check found, and why that fails; `None` until it has been evaluated.
     fn explained_check(&self, at: usize, check: &Check) -> Option<CheckView> {
         let result = self.results.get(at)?.as_ref()?;
+        // A command takes a while, and its last result is of before the learner's last change.
+        let is_open = self.known.iter().all(|it| it.check != at);
+        if self.is_outdated && is_open && matches!(check.condition, Condition::Command(_)) {
+            return None;
+        }
         let mut view = check_view(check, result);
         if result.holds {
             return Some(view);
@@ -104,7 +110,8 @@ impl Player {
         let note = note.map(|it| in_each(|lang| it.text(lang)));
         let is_first = self.results[..at].iter().flatten().all(|it| it.holds);
         // A later goal often fails only because an earlier one does.
-        let is_explained = self.has_tried && (is_first || check.is_kept || view.is_broken);
+        let is_explained =
+            self.has_tried && !self.is_outdated && (is_first || check.is_kept || view.is_broken);
         let sentence = is_explained.then(|| self.sentence(at, result, &view, is_first)).flatten();
         // The sentence on a loss names Reset already.
         let note = note.filter(|_| sentence.is_none() || sentence != self.loss);

@@ -47,7 +47,7 @@ crate::texts! {
     has_other_value(field: &str, name: &str, own: &str, wanted: &str) =
         "You set `{field}` of `{name}` to `{own}`. The goal needs `{wanted}`.",
         "`{name}`의 `{field}`에 설정한 값은 `{own}`입니다. 목표 값은 `{wanted}`입니다.";
-    has_fault(kind: &str, name: &str, cause: &str) = "Your {kind} `{name}` does not work. {cause}",
+    has_fault(kind: &str, name: &str, cause: &str) = "Your {kind} `{name}` has a problem. {cause}",
         "{kind} `{name}`에 문제가 있습니다. {cause}";
     set_in_vain(field: &str, kind: &str, name: &str, value: &str) =
         "You set `{field}` of the {kind} `{name}` to `{value}`. This check still fails.",

@@ -412,7 +412,7 @@ mod tests {
         let expected = [
             "Deployment `web` has 4 ready pods.",
             "Service `web` answers on port 80.",
-            "Service `web` is reached only inside the cluster.",
+            "Service `web` answers only inside the cluster.",
         ];
         assert_eq!(checked_goals(&draft), expected, "{draft}");
     }

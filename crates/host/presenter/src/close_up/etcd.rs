@@ -86,6 +86,7 @@ pub(super) fn inside(source: Source<'_>) -> Contents {
         revision: state.store.revision(),
         keys: state.store.len() as u32,
         bytes: status.db_bytes,
+        bytes_in_use: status.db_bytes_in_use,
         quota: status.quota_bytes,
         alarms: state.alarms.iter().map(|it| it.kind.name().into()).collect(),
         prefix: prefix.into(),

@@ -284,8 +284,8 @@ impl Presenter {
         let is_narrated = shown.is_some_and(|it| matches!(it.step.content, StepContent::Lesson(_)));
         if context!(self).is_full_update() || self.frame % FLIGHT_UPDATE_FRAMES == 1 {
             // The large map draws no messages, and unrelated ones would distract from a step.
-            let is_hidden =
-                self.pictures.loads().is_some() || shown.is_some() && !self.raft.is_open;
+            let has_step = shown.is_some() || self.has_step_path();
+            let is_hidden = self.pictures.loads().is_some() || has_step && !self.raft.is_open;
             self.out.push(Change::Flights(match self.work {
                 _ if is_hidden => Vec::new(),
                 Work::Play => flight::while_playing(&self.session, self.speed),

@@ -95,6 +95,11 @@ impl Presenter {
         Some(self.derived.live.step_motion(&self.session, since, role))
     }
 
+    /// Returns whether a lesson's step has drawn its path, which messages in flight would cover.
+    pub(super) fn has_step_path(&self) -> bool {
+        !self.derived.told.motion.queue.is_empty()
+    }
+
     pub(super) fn emit_story(&mut self) {
         let view = self.walkthrough().view().filter(|it| !it.steps.is_empty());
         emit(&mut self.derived.told.story, view, Change::Story, &mut self.out);
@@ -104,10 +109,14 @@ impl Presenter {
     fn latest(&self) -> Option<&Latest> {
         let is_free = self.derived.told.story.is_none() && !self.raft.is_open;
         let latest = self.derived.live.latest().filter(|_| is_free && !self.has_puzzle())?;
-        let Some(player) = self.derived.interactive() else { return Some(latest) };
-        // A failure's sentence could be the answer to the task.
-        let is_secret = latest.failure.is_some() && player.poses_task();
-        (latest.begin >= self.step_since()? && !is_secret).then_some(latest)
+        if !self.has_lesson() {
+            return Some(latest);
+        }
+        // A failure could be the answer to a task, and other objects would be beside the point.
+        let key = latest.narration.key.and_then(|at| latest.narration.steps.get(at)?.story());
+        let is_of_pods = key?.objects.first().is_some_and(|it| it.kind == "Pod" && !it.is_system());
+        (latest.begin >= self.step_since()? && is_of_pods && latest.failure.is_none())
+            .then_some(latest)
     }
 
     /// Adds what the map marks while it lights the path of what has just happened: the pods that
@@ -148,6 +157,9 @@ impl Presenter {
         let motion =
             of_lesson.unwrap_or_else(|| Arc::new(step.map_or_else(path, ShownStep::motion)));
         let caption = Arc::new(self.caption(step));
+        if !motion.queue.is_empty() && !self.has_step_path() {
+            self.out.push(Change::Flights(Vec::new()));
+        }
         let told = &mut self.derived.told;
         emit(&mut told.narration, narration, Change::Narration, &mut self.out);
         emit(&mut told.motion, motion, Change::Motion, &mut self.out);

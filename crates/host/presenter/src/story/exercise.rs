@@ -81,6 +81,9 @@ fn steps(narrator: &Narrator, session: &Session, since: u64, role: Option<Role>)
         let outline = Outline::new(thread, position);
         let mut own = outline.steps(cluster, false);
         for (step, scene) in own.iter_mut().rev().zip(outline.scenes.iter().rev()) {
+            if !is_seen(&scene.act) {
+                step.beats.clear();
+            }
             role.into_iter().for_each(|role| role.take_over(step, &scene.act));
         }
         steps.extend(own);
@@ -89,6 +92,13 @@ fn steps(narrator: &Narrator, session: &Session, since: u64, role: Option<Role>)
     steps.shared_sort_by_key(|it| it.position);
     steps.truncate(STEPS_MAX);
     steps
+}
+
+/// Returns whether the map draws what an act is about, or the learner did it.
+fn is_seen(act: &Act) -> bool {
+    let id = &act.object.id;
+    let is_plumbing = matches!(id.kind.as_str(), "ConfigMap" | "ServiceAccount" | "Endpoints");
+    act.is_by_user() || act.failover().is_some() || !id.is_system() && !is_plumbing
 }
 
 impl Role {
@@ -124,25 +134,27 @@ fn watched(session: &Session) -> impl Iterator<Item = &orrery_api::Object> {
 /// Adds the events of the learner's own watch. In a program's place, they miss nothing then.
 fn add_watch_events(steps: &mut [Step], session: &Session, role: Option<Role>) {
     let is_watched = |beat: &Beat| watched(session).any(|it| beat.row == Some(id_of(it)));
-    let is_seen = |beat: &Beat| role.is_some_and(|it| it.is_at(beat)) && is_watched(beat);
+    let is_received = |beat: &Beat| role.is_some_and(|it| it.is_at(beat)) && is_watched(beat);
     let program = role.map_or(Location::Terminal, Role::location);
     for step in steps {
         let write = step.beats.iter().rfind(|it| it.kind == BeatKind::Write && is_watched(it));
         let event =
             write.map(|it| Beat { kind: BeatKind::Watch, program: program.clone(), ..it.clone() });
-        step.beats.retain(|it| it.kind != BeatKind::Missed || !is_seen(it));
+        step.beats.retain(|it| it.kind != BeatKind::Missed || !is_received(it));
         step.beats.extend(event);
     }
 }
 
-/// Returns the beats to play, and then the numbered path with the lanes of its watch events.
+/// Returns the beats to play, and then the numbered path with its watch events and its reasons.
 fn motion(steps: &[Step]) -> Motion {
     let beats = || steps.iter().flat_map(|it| &it.beats);
     let events = beats().filter(|it| it.kind == BeatKind::Watch);
+    let events = events.map(|it| Beat { label: Bilingual::default(), ..it.clone() });
+    let reasons = beats().filter(|it| matches!(it.kind, BeatKind::Conclusion | BeatKind::Refused));
     let path = path(steps);
     Motion {
         queue: beats().map(|it| Beat { is_repeat: true, ..it.clone() }).collect(),
-        done: events.map(|it| Beat { label: Bilingual::default(), ..it.clone() }).collect(),
+        done: events.chain(reasons.cloned()).collect(),
         key: path.last().map(|(number, _)| *number),
         path,
         ..Motion::default()

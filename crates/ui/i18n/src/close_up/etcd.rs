@@ -16,6 +16,8 @@ crate::texts! {
     LATEST_WRITE = "latest write", "마지막 쓰기";
     hidden(count: u32) = "{count} keys hidden", "생략한 키 {count}개";
     in_all(size: &str) = "{size} in all", "전체 {size}";
+    IN_USE = "in use", "사용 중";
+    FREE = "free", "빈 공간";
     size(used: &str, quota: &str) = "{used} of {quota}", "{quota} 중 {used}";
     replicas(wanted: u32, ready: u32) = "{wanted} wanted, {ready} ready", "목표 {wanted}, 준비 {ready}";
     wanted(count: u32) = "{count} wanted", "목표 {count}";

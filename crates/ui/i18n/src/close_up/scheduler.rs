@@ -42,7 +42,7 @@ crate::texts! {
     short_of(resource: &str) = "Too little {resource}", "{resource} 부족";
     PORT = "Host port is taken", "호스트 포트 사용 중";
     SPREAD = "Spread rule forbids it", "분산 제약 위반";
-    AFFINITY = "Pod affinity forbids it", "파드 어피니티 위반";
+    AFFINITY = "Pod (anti-)affinity", "파드 (안티)어피니티 위반";
     VOLUME = "Cannot use its volume", "볼륨 사용 불가";
     objects(plugin: &str) = "{plugin} objects", "{plugin} 거부";
 

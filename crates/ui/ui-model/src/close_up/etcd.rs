@@ -19,6 +19,8 @@ use crate::drawing::svg::{Svg, fitted, width_of};
 
 /// The most messages that one film plays.
 const TRANSFERS_MAX: usize = 7;
+/// The database gets a gauge once it takes one such part of its quota.
+const GAUGE_FROM: u64 = 20;
 
 pub(super) fn sentence(it: &Database, lang: Lang) -> Message {
     let latest = it.transfers.iter().rfind(|it| is_write(it));
@@ -323,21 +325,39 @@ fn lid(canvas: &mut Canvas<'_>, layout: &Layout, it: &Database, writes: &[(&Tran
         svg.left("", drum.x + 14.0, y + 35.0, &format!("{}…", it.prefix));
     }
     svg.right("", drum.right() - 12.0, y + 35.0, texts::LATEST_WRITE[lang]);
-    // `etcdctl` prints sizes in these units too.
-    let megabytes = |bytes: u64| format!("{:.1} MB", bytes as f64 / 1e6);
-    let used = megabytes(it.bytes);
-    let size = texts::size(&used, &megabytes(it.quota)).plain(lang);
-    let hidden = it.keys.saturating_sub(it.rows.len() as u32);
-    let room = drum.w - 40.0;
-    let (tone, note) = match it.alarms.as_slice() {
-        [] => {
-            let count = texts::hidden(hidden).plain(lang);
-            let both = format!("{count} · {}", texts::in_all(&used).plain(lang));
-            ("", if width_of(&both) <= room { both } else { count })
+    if it.alarms.is_empty() && it.bytes < it.quota / GAUGE_FROM {
+        let count = texts::hidden(it.keys.saturating_sub(it.rows.len() as u32)).plain(lang);
+        let both = format!("{count} · {}", texts::in_all(&megabytes(it.bytes)).plain(lang));
+        let room = drum.w - 40.0;
+        let note = if width_of(&both) <= room { both } else { count };
+        return svg.centered("", x, drum.bottom() - 18.0, &fitted(&note, room));
+    }
+    gauge(svg, Rect::new(drum.x + 20.0, drum.bottom() - 34.0, drum.w - 40.0, 18.0), it, lang);
+}
+
+/// `etcdctl` prints sizes in these units too.
+fn megabytes(bytes: u64) -> String {
+    format!("{:.1} MB", bytes as f64 / 1e6)
+}
+
+/// Draws how much of the quota the file takes, and how much of the file is in use.
+fn gauge(svg: &mut Svg, room: Rect, it: &Database, lang: Lang) {
+    let size = texts::size(&megabytes(it.bytes), &megabytes(it.quota)).plain(lang);
+    let words: Vec<&str> = it.alarms.iter().map(|it| it.as_str()).chain([size.as_str()]).collect();
+    let note = fitted(&words.join(" · "), room.w * 0.7);
+    let bar = Rect { w: room.w - width_of(&note) - 14.0, ..room };
+    let width = |bytes: u64| bar.w * (bytes as f64 / it.quota.max(1) as f64).min(1.0);
+    let used = Rect { w: width(it.bytes_in_use), ..bar };
+    let free = Rect { x: used.right(), w: (width(it.bytes) - used.w).max(0.0), ..bar };
+    let has_alarm = !it.alarms.is_empty();
+    svg.rect(if has_alarm { "tag bad" } else { "bin" }, bar, 2.0);
+    for (look, part, name) in [("reserved", used, texts::IN_USE), ("free", free, texts::FREE)] {
+        svg.rect(look, part, 0.0);
+        if width_of(name[lang]) + 6.0 < part.w {
+            svg.centered("ink", part.centre().x, part.centre().y, name[lang]);
         }
-        alarms => ("bold bad", format!("{} · {size}", alarms.join(", "))),
-    };
-    svg.centered(tone, x, drum.bottom() - 18.0, &fitted(&note, room));
+    }
+    svg.right(if has_alarm { "bold bad" } else { "" }, room.right(), room.centre().y, &note);
 }
 
 /// Draws the programs. Those that take part in the transfers that play are lit.

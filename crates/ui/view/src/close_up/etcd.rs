@@ -12,6 +12,8 @@ pub struct Database {
     pub revision: u64,
     pub keys: u32,
     pub bytes: u64,
+    /// The part of `bytes` that a defragmentation would keep.
+    pub bytes_in_use: u64,
     pub quota: u64,
     pub alarms: Vec<SmolStr>,
     /// What all rows' keys begin with; may be empty.

@@ -1,5 +1,5 @@
-//! Turns NetworkPolicies into goals about connections: those that the solution has opened or closed,
-//! and their neighbors, which must stay as they are.
+//! Turns NetworkPolicies into goals about connections: those that the solution has opened or
+//! closed, and their neighbors, which must stay as they are.
 
 use super::{Comparison, all, in_new_pod};
 use crate::task::Probe;

@@ -22,15 +22,17 @@ impl Comparison<'_> {
         if goals.is_empty() || goals.len() < ports.len() {
             return Tested { goals, keys: Vec::new() };
         }
+        // A Service that leads nowhere must not earn credit for its type.
+        let proof = goals[0].condition.trim_start_matches("$ ").to_owned();
         goals.extend(self.endpoints(&label, service));
-        if change.old.is_none() && service.at("spec").at("type").text() == "ClusterIP" {
-            goals.push(DraftGoal {
-                condition: format!("{} spec.type is ClusterIP", change.path()),
-                name: [
-                    format!("{label} is reached only inside the cluster."),
-                    format!("{label}: 클러스터 안에서만 접근 가능"),
-                ],
-            });
+        if change.old.is_none() {
+            let kind =
+                format!("kubectl get service {name} -n {namespace} -o jsonpath={{.spec.type}}");
+            let name = [
+                format!("{label} answers only inside the cluster."),
+                format!("{label}: 클러스터 안에서만 연결 가능"),
+            ];
+            goals.extend(self.tried(format!("test \"$({kind})\" = ClusterIP && {proof}"), name));
         }
         Tested { goals, keys: vec!["selector", "port", "targetPort"] }
     }
