@@ -36,7 +36,7 @@ test("a click asks before it overwrites the learner's file, and a replaced text 
 test("a step plays its beats in turn, from the learner in the scheduler's place", () => {
   const binding = '{"apiVersion":"v1","kind":"Binding","metadata":{"name":"web"},"target":{"name":"node-1"}}';
   const command = `echo '${binding}' | kubectl create -f -`;
-  const setup = "cluster bare\nnodes 1\nstop kube-scheduler master\n$ kubectl run web --image=nginx\n";
+  const setup = "cluster kubelets\nnodes 1\nimage nginx\nstop kube-scheduler master\n$ kubectl run web --image=nginx\n";
   const task = `task Bind\nshow you scheduler\n$ ${command}\ngoal pod/default/web status.phase is Running\n`;
   const hash = `lesson=${encodeURIComponent(setup + task)}`;
   return playground.visit({ size: sizes.laptop, hash, motion: "no-preference", paused: false }, async (page) => {

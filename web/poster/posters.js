@@ -90,7 +90,7 @@ Object.assign(globalThis, {
         "파드가 바뀌면 주소도 바뀝니다. 쇼핑몰에 바뀌지 않는 주소를 하나 만들어 줍니다.",
       ],
       steps: 8,
-      view: "placement",
+      view: "network",
       map: "1.1.0.1.1",
     },
     "readiness": {
@@ -284,7 +284,7 @@ Object.assign(globalThis, {
         "Start the components one at a time, and see how far a Deployment gets without each.",
         "컴포넌트를 하나씩 켜면서 디플로이먼트가 어디까지 진행되는지 확인합니다.",
       ],
-      steps: 7,
+      steps: 8,
       view: "placement",
       map: "1.1.0.0",
     },
@@ -320,10 +320,10 @@ Object.assign(globalThis, {
         "kubectl이 하는 일을 curl로도 할 수 있을까요?",
       ],
       about: [
-        "Find the API server in your kubeconfig, and read and create objects with plain HTTP requests.",
-        "kubeconfig에서 API 서버의 주소를 찾고, HTTP 요청만으로 오브젝트를 조회하고 만들어 봅니다.",
+        "Read and create objects with plain HTTP requests, and resolve a conflict with another writer.",
+        "HTTP 요청만으로 오브젝트를 조회하고 만든 뒤, 다른 사람의 변경과 생긴 충돌을 해결해 봅니다.",
       ],
-      steps: 8,
+      steps: 9,
       view: "placement",
       map: "1.1.0.1",
     },
@@ -372,10 +372,10 @@ Object.assign(globalThis, {
         "리더가 죽으면 누가 새 리더가 될까요?",
       ],
       about: [
-        "The leader dies and leaves four members with unequal logs; predict which of them can win.",
-        "리더가 죽고 로그가 서로 다른 멤버 넷이 남았을 때 누가 리더로 선출될 수 있는지 예상해 봅니다.",
+        "See which of several unequal logs can win an election, then cast the deciding vote yourself.",
+        "로그가 서로 다른 멤버 중 누가 선출될 수 있는지 보고, 당락을 가르는 한 표를 직접 던져 봅니다.",
       ],
-      steps: 8,
+      steps: 10,
       view: "raft",
       map: "5.5.0",
     },
@@ -398,12 +398,12 @@ Object.assign(globalThis, {
         "etcd 멤버는 몇 대가 적당할까요?",
       ],
       about: [
-        "Compare what five and four members survive, then replace a member that has lost its disk.",
-        "5대 구성과 4대 구성이 장애를 몇 대까지 견디는지 비교하고, 디스크를 잃은 멤버를 교체해 봅니다.",
+        "Compare what three and four members survive, then replace a master's member that has lost its data.",
+        "3대 구성과 4대 구성이 장애를 몇 대까지 견디는지 비교하고, 데이터를 잃은 마스터의 멤버를 교체해 봅니다.",
       ],
       steps: 8,
-      view: "raft",
-      map: "5.3.0",
+      view: "placement",
+      map: "3.3.0.0",
     },
     "backup": {
       title: [
@@ -411,12 +411,12 @@ Object.assign(globalThis, {
         "스냅샷을 복원하면 어떻게 될까요?",
       ],
       about: [
-        "Back etcd up, see what a restore changes, and recover a namespace that was deleted by mistake.",
-        "etcd를 백업하고 복원이 무엇을 바꾸는지 본 뒤, 실수로 지운 네임스페이스를 되살려 봅니다.",
+        "Back etcd up, restore it on three masters, and recover a namespace that was deleted by mistake.",
+        "etcd를 백업해 마스터 3대에 복원해 보고, 실수로 지운 네임스페이스를 되살립니다.",
       ],
       steps: 8,
       view: "placement",
-      map: "1.1.0.2",
+      map: "3.3.0.2",
     },
     "gates": {
       title: [
@@ -450,10 +450,10 @@ Object.assign(globalThis, {
         "스케줄러는 노드를 어떻게 고를까요?",
       ],
       about: [
-        "Predict where a pod lands, and then make room for one that fits nowhere.",
-        "파드가 어느 노드에 배치될지 예상해 보고, 들어갈 곳이 없는 파드에 자리를 만들어 줍니다.",
+        "Predict where a pod lands, make room for one that fits nowhere, and then be the scheduler.",
+        "파드가 배치될 노드를 예상하고, 들어갈 곳이 없는 파드에 자리를 만든 뒤, 직접 스케줄러가 되어 봅니다.",
       ],
-      steps: 6,
+      steps: 9,
       view: "placement",
       map: "1.1.0.1.1.1",
     },
@@ -567,8 +567,8 @@ Object.assign(globalThis, {
         "kube-proxy는 요청에 어떻게 관여할까요?",
       ],
       about: [
-        "Remove kube-proxy from under a working Service, see what changes, and put it back.",
-        "잘 동작하는 서비스에서 kube-proxy를 없애 무엇이 달라지는지 확인하고, 다시 복구합니다.",
+        "Remove kube-proxy from under a working Service, put it back, and then write the list of pods that it reads.",
+        "잘 동작하는 서비스에서 kube-proxy를 없앴다가 복구하고, kube-proxy가 읽는 파드 목록을 직접 작성해 봅니다.",
       ],
       steps: 9,
       view: "network",
@@ -580,8 +580,8 @@ Object.assign(globalThis, {
         "kube-proxy는 요청에 어떻게 관여할까요?",
       ],
       about: [
-        "Remove kube-proxy from under a working Service, see what changes, and put it back.",
-        "잘 동작하는 서비스에서 kube-proxy를 없애 무엇이 달라지는지 확인하고, 다시 복구합니다.",
+        "Remove kube-proxy from under a working Service, put it back, and then write the list of pods that it reads.",
+        "잘 동작하는 서비스에서 kube-proxy를 없앴다가 복구하고, kube-proxy가 읽는 파드 목록을 직접 작성해 봅니다.",
       ],
       steps: 9,
       view: "network",
@@ -594,7 +594,7 @@ Object.assign(globalThis, {
       ],
       about: [
         "Put a helper beside a web server, and find out what the two have in common.",
-        "웹 서버 옆에 보조 컨테이너를 두고, 둘이 무엇을 함께 쓰는지 알아봅니다.",
+        "웹 서버의 파드에 보조 컨테이너를 추가하고, 둘이 무엇을 함께 쓰는지 알아봅니다.",
       ],
       steps: 6,
       view: "placement",
@@ -606,10 +606,10 @@ Object.assign(globalThis, {
         "레플리카셋은 어떤 파드를 셀까요?",
       ],
       about: [
-        "Change a pod's label, take a faulty pod out of service, and test what a replica count promises.",
-        "파드의 레이블을 바꿔 보고, 문제가 생긴 파드를 격리하고, 레플리카 수가 어디까지 지켜지는지 확인합니다.",
+        "Change a pod's label, take a faulty pod out of service, and then keep the count yourself.",
+        "파드의 레이블을 바꿔 보고, 문제가 생긴 파드를 격리한 뒤, 파드 개수를 직접 맞춰 봅니다.",
       ],
-      steps: 7,
+      steps: 9,
       view: "placement",
       map: "1.1.0.1.2",
     },
@@ -685,7 +685,7 @@ Object.assign(globalThis, {
       ],
       about: [
         "Follow a measurement from the container to `kubectl top`, and use it to find the hungriest pod.",
-        "측정값이 컨테이너에서 `kubectl top`까지 오는 길을 따라가 보고, 메모리를 가장 많이 쓰는 파드를 찾습니다.",
+        "측정값이 컨테이너에서 `kubectl top`까지 전달되는 과정을 살펴보고, 메모리를 가장 많이 쓰는 파드를 찾습니다.",
       ],
       steps: 8,
       view: "placement",
@@ -789,7 +789,7 @@ Object.assign(globalThis, {
       ],
       about: [
         "Run a canary beside the stable version, so that a bug reaches only a share of the traffic.",
-        "안정 버전 옆에 카나리를 띄워, 버그가 있어도 트래픽의 일부만 영향을 받게 합니다.",
+        "안정 버전과 함께 카나리를 띄워, 버그가 있어도 트래픽의 일부만 영향을 받게 합니다.",
       ],
       steps: 6,
       view: "app",
@@ -802,7 +802,7 @@ Object.assign(globalThis, {
       ],
       about: [
         "Run the new version beside the old one, test it, and move the users by changing one label.",
-        "새 버전을 기존 버전 옆에 띄워 테스트한 뒤, 레이블 하나만 바꿔 사용자를 옮깁니다.",
+        "새 버전을 기존 버전과 함께 띄워 테스트한 뒤, 레이블 하나만 바꿔 사용자를 옮깁니다.",
       ],
       steps: 6,
       view: "app",
@@ -958,7 +958,7 @@ Object.assign(globalThis, {
       ],
       about: [
         "Build a Gateway beside the old Ingress controller, and move two sites over one at a time.",
-        "기존 인그레스 컨트롤러 옆에 게이트웨이를 만들고, 사이트 두 개를 하나씩 옮깁니다.",
+        "기존 인그레스 컨트롤러와 별도로 게이트웨이를 만들고, 사이트 두 개를 하나씩 옮깁니다.",
       ],
       steps: 7,
       view: "app",
@@ -1117,7 +1117,7 @@ Object.assign(globalThis, {
         "파드는 모두 Ready 상태인데 요청이 하나도 처리되지 않습니다.",
       ],
       steps: 1,
-      view: "placement",
+      view: "app",
       map: "3.3.0.1.1.2",
     },
     "no-endpoints": {
@@ -1130,7 +1130,7 @@ Object.assign(globalThis, {
         "파드는 실행 중이고 이름도 조회되는데 서비스로 보낸 연결이 모두 거부됩니다.",
       ],
       steps: 1,
-      view: "placement",
+      view: "network",
       map: "1.1.0.2.1",
     },
     "some-requests-fail": {
@@ -1156,7 +1156,7 @@ Object.assign(globalThis, {
         "파드 2개가 멀쩡히 실행 중인데 트래픽을 전혀 받지 못합니다.",
       ],
       steps: 1,
-      view: "placement",
+      view: "network",
       map: "1.1.0.1.2",
     },
     "endless-restarts": {
@@ -1182,7 +1182,7 @@ Object.assign(globalThis, {
         "클러스터 안의 이름도, 밖의 이름도 파드에서 조회되지 않습니다.",
       ],
       steps: 1,
-      view: "placement",
+      view: "network",
       map: "1.1.0.1.1",
     },
     "one-namespace": {
@@ -1195,7 +1195,7 @@ Object.assign(globalThis, {
         "다른 곳에서는 조회되는 이름이 정작 자기 네임스페이스에서는 조회되지 않습니다.",
       ],
       steps: 1,
-      view: "placement",
+      view: "app",
       map: "1.1.0.2.2",
     },
     "one-node": {
@@ -1221,7 +1221,7 @@ Object.assign(globalThis, {
         "두 사이트 모두 정상인데 앞단의 인그레스 컨트롤러가 404만 응답합니다.",
       ],
       steps: 1,
-      view: "placement",
+      view: "app",
       map: "1.1.0.2",
     },
     "route-unattached": {
@@ -1234,7 +1234,7 @@ Object.assign(globalThis, {
         "같은 게이트웨이에서 홈페이지는 열리는데, 라우트를 똑같이 만든 쇼핑몰은 404가 나옵니다.",
       ],
       steps: 1,
-      view: "placement",
+      view: "network",
       map: "1.1.0.3",
     },
     "image-pull": {
@@ -1377,7 +1377,7 @@ Object.assign(globalThis, {
         "디플로이먼트는 파드 4개를 원하는데 2개뿐이고, 나머지는 Pending으로도 보이지 않습니다.",
       ],
       steps: 1,
-      view: "placement",
+      view: "app",
       map: "1.1.0.1.1",
     },
     "claim-pending": {
@@ -1403,7 +1403,7 @@ Object.assign(globalThis, {
         "파드는 쉴 새 없이 일하는데 오토스케일러는 수치를 읽지 못하고 파드도 늘리지 않습니다.",
       ],
       steps: 1,
-      view: "placement",
+      view: "app",
       map: "1.1.0.1.0",
     },
     "forbidden": {
@@ -1585,7 +1585,7 @@ Object.assign(globalThis, {
         "파드를 늘릴 때는 바로 늘리고, 줄일 때는 10분을 기다리는 HorizontalPodAutoscaler를 만듭니다.",
       ],
       steps: 1,
-      view: "placement",
+      view: "app",
       map: "1.1.0.2",
     },
     "build-placement": {
@@ -1611,7 +1611,7 @@ Object.assign(globalThis, {
         "서비스와 인그레스를 만들어 디플로이먼트를 특정 호스트의 특정 경로에만 공개합니다.",
       ],
       steps: 1,
-      view: "placement",
+      view: "app",
       map: "1.1.0.2",
     },
     "build-route": {
@@ -1624,7 +1624,7 @@ Object.assign(globalThis, {
         "게이트웨이와 HTTPRoute를 만들어 한 사이트의 요청을 경로에 따라 두 서비스로 나눕니다.",
       ],
       steps: 1,
-      view: "placement",
+      view: "network",
       map: "1.1.0.2",
     },
     "build-policy": {
@@ -1637,7 +1637,7 @@ Object.assign(globalThis, {
         "다른 네임스페이스의 클라이언트 하나에만, 포트 하나만 열어 주는 네트워크 정책을 작성합니다.",
       ],
       steps: 1,
-      view: "placement",
+      view: "network",
       map: "1.1.0.5",
     },
     "build-role": {

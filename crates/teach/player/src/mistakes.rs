@@ -14,6 +14,7 @@ use orrery_i18n::{Lang, Message, in_each, player as texts, shorten};
 use orrery_scenario::{
     Action, ChangedField, Check, Condition, Reading, WantedObject, changed_fields,
 };
+use orrery_sim::Duration;
 use orrery_terminal::{Run, RunState};
 use orrery_view::Bilingual;
 use orrery_view::player::is_reading;
@@ -25,6 +26,8 @@ const ERROR_MAX: usize = 200;
 const VALUE_MAX: usize = 60;
 /// Maximum number of the learner's latest objects that are examined.
 const OBJECTS_MAX: usize = 6;
+/// The time after a command for which an unfinished rollout is the reason why a check fails.
+const ROLLOUT_PATIENCE: Duration = Duration::from_secs(12);
 /// The kinds whose every new fault is worth telling.
 const MUST_WORK: [Resource; 7] = [
     Resource::PODS,
@@ -88,11 +91,15 @@ impl Player {
             is_challenge: self.origin.is_challenge,
         };
         let failed = last.filter(|run| !self.is_asked_for(run)).and_then(failure);
+        // Only what has just begun is sure not to be stalled.
+        let began = last.and_then(|run| run.start).map(|it| it.time);
+        let is_recent = began.is_some_and(|it| session.cluster().now() < it + ROLLOUT_PATIENCE);
         Mistakes {
             foreseen: self.foreseen(session.cluster(), last),
             found: failed
                 .or_else(|| attempt.of_check(&self.step().task.as_ref()?.checks, first))
-                .or_else(|| attempt.fault()),
+                .or_else(|| attempt.fault())
+                .or_else(|| attempt.rollout().filter(|_| is_recent)),
             last_change: attempt.last_change(),
         }
     }
@@ -281,6 +288,18 @@ impl Attempt<'_> {
             false => names_typed && found.lack.is_some(),
         };
         is_own && before.is_none_or(|it| it.cause != found.cause)
+    }
+
+    /// Says that a Deployment of the learner's still has pods of an earlier template.
+    fn rollout(&self) -> Option<Bilingual> {
+        let has_old_pods = |own: &&Written<'_>| {
+            let status = own.now.part("status");
+            let count = |field: &str| status.at(field).as_int().unwrap_or(0);
+            own.now.resource() == Resource::DEPLOYMENTS
+                && count("updatedReplicas") < count("replicas")
+        };
+        let rolling = self.written.iter().find(has_old_pods)?;
+        Some(worded(&texts::is_rolling_out(rolling.now.name())))
     }
 
     fn last_change(&self) -> Option<Bilingual> {

@@ -47,13 +47,13 @@ pub fn pods_state(picture: &Picture, rollouts: &Rollouts) -> Option<PodsState> {
     Some(PodsState { count: Some(count), problem })
 }
 
-/// Counts the replicas that workloads want, and the pods of Jobs and of no workload.
+/// Counts the replicas that workloads want, and the pods of Jobs, of custom resources and of no
+/// workload.
 fn wanted(picture: &Picture, pods: &[&PodView]) -> usize {
-    let has_replicas = |kind: &str| !matches!(kind, "Pod" | "Job" | "CronJob");
     let workloads = picture.objects.values().filter(|it| it.slot.is_some());
-    let counts = workloads.filter(|it| has_replicas(&it.id.kind)).filter_map(|it| it.ready);
+    let counts = workloads.filter(|it| it.id.keeps_pods()).filter_map(|it| it.ready);
     let replicas = counts.map(|(_, wanted)| wanted as usize);
-    let others = pods.iter().filter(|pod| !has_replicas(&pod.owner.id.kind)).count();
+    let others = pods.iter().filter(|pod| !pod.owner.id.keeps_pods()).count();
     replicas.fold(others, usize::saturating_add)
 }
 
@@ -98,6 +98,16 @@ pub fn emphasized(text: &str) -> Sentence {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_pods_of_a_custom_resource_are_not_too_many() {
+        let mut picture = orrery_view::sample::teaching();
+        picture.objects.clear();
+        picture.pods.values_mut().for_each(|pod| pod.owner.id.kind = "Website".into());
+        let count = pods_state(&picture, &Rollouts::default()).unwrap().count.unwrap();
+        let text = count.brief(orrery_i18n::Lang::En);
+        assert!(text.contains("ready") && !text.contains("wanted"), "{text}");
+    }
 
     #[test]
     fn the_pods_of_a_silent_node_are_not_called_ready() {

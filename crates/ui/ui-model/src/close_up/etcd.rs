@@ -275,7 +275,8 @@ fn row(canvas: &mut Canvas<'_>, bounds: Rect, key: &KeyRow, writes: &[(&Transfer
         let old = before.map(|it| replaced(states[it].0, value, lang)).unwrap_or_default();
         let indent = if matches!(value, KeyValue::Pod(..)) { 27.0 } else { 10.0 };
         let room = bounds.w - indent - 54.0;
-        let has_old = !old.is_empty() && old != text && width_of(&old) + width_of(&text) < room;
+        let has_old =
+            !old.is_empty() && old != text && width_of(&old) + width_of(&text) + 8.0 < room;
         let [upper, lower] = [0.28, 0.7].map(|it| bounds.y + bounds.h * it);
         canvas.front.between(*cue, until, &mut |svg| {
             let outline = if **value == KeyValue::Deleted { "dashed" } else { "tinted" };
@@ -288,7 +289,7 @@ fn row(canvas: &mut Canvas<'_>, bounds: Rect, key: &KeyRow, writes: &[(&Transfer
             let mut x = bounds.x + indent;
             if has_old {
                 svg.left("struck", x, lower, &old);
-                x += width_of(&old) + 4.0;
+                x += width_of(&old) + 12.0;
             }
             svg.left(
                 if is_fresh { "bold now" } else { "bold ink" },

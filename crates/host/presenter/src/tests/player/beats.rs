@@ -42,7 +42,7 @@ fn a_step_plays_its_own_beats_and_a_question_none() {
 #[test]
 fn the_learner_s_watch_and_binding_are_at_the_scheduler_s_place() {
     let lesson = format!(
-        "cluster bare\nnodes 1\nstop kube-scheduler master\nwait 1s\naction\nshow you scheduler\n\
+        "cluster kubelets\nnodes 1\nstop kube-scheduler master\nwait 1s\naction\nshow you scheduler\n\
          $ kubectl run web --image=nginx\n$ {BINDING}\ngoal pod/default/web status.phase is Running\n"
     );
     let mut page = Page::opened(lesson);
@@ -50,7 +50,7 @@ fn the_learner_s_watch_and_binding_are_at_the_scheduler_s_place() {
     page.play(1);
     for line in ["kubectl run web --image=nginx", BINDING] {
         page.send(Intent::Run(line.into()));
-        page.play(2);
+        page.play(10);
     }
     page.work();
     let you = Some(Part::Scheduler);

@@ -198,6 +198,19 @@ fn an_action_explains_another_command_and_a_deletion_that_is_not_its_own() {
 }
 
 #[test]
+fn a_rollout_is_the_reason_only_while_it_is_new() {
+    let script = "cluster bare\nnodes 1\n$ kubectl create deployment web --image=nginx\n\
+        $ kubectl patch deployment web -p '{\"spec\":{\"minReadySeconds\":60}}'\nwait 70s\n\
+        task A\n$ kubectl create ns a\ngoal namespace/a\n";
+    let mut page = Page::opened(script);
+    page.enter("kubectl set image deployment web nginx=nginx:1.28");
+    assert!(reason(&page, 0).contains("still has old pods"), "{}", reason(&page, 0));
+    page.play(15);
+    page.work();
+    assert!(reason(&page, 0).starts_with("You set `image`"), "{}", reason(&page, 0));
+}
+
+#[test]
 fn a_lesson_corrects_a_near_name_and_a_command_for_a_machine() {
     let mut page = Page::opened(
         "cluster teaching\n$ kubectl create deployment cache --image=nginx\naction A\n\
