@@ -1130,7 +1130,7 @@ Object.assign(globalThis, {
         "파드는 실행 중이고 이름도 조회되는데 서비스로 보낸 연결이 모두 거부됩니다.",
       ],
       steps: 1,
-      view: "network",
+      view: "placement",
       map: "1.1.0.2.1",
     },
     "some-requests-fail": {
@@ -1156,7 +1156,7 @@ Object.assign(globalThis, {
         "파드 2개가 멀쩡히 실행 중인데 트래픽을 전혀 받지 못합니다.",
       ],
       steps: 1,
-      view: "network",
+      view: "placement",
       map: "1.1.0.1.2",
     },
     "endless-restarts": {
@@ -1182,7 +1182,7 @@ Object.assign(globalThis, {
         "클러스터 안의 이름도, 밖의 이름도 파드에서 조회되지 않습니다.",
       ],
       steps: 1,
-      view: "network",
+      view: "placement",
       map: "1.1.0.1.1",
     },
     "one-namespace": {
@@ -1195,7 +1195,7 @@ Object.assign(globalThis, {
         "다른 곳에서는 조회되는 이름이 정작 자기 네임스페이스에서는 조회되지 않습니다.",
       ],
       steps: 1,
-      view: "app",
+      view: "placement",
       map: "1.1.0.2.2",
     },
     "one-node": {
@@ -1221,7 +1221,7 @@ Object.assign(globalThis, {
         "두 사이트 모두 정상인데 앞단의 인그레스 컨트롤러가 404만 응답합니다.",
       ],
       steps: 1,
-      view: "app",
+      view: "placement",
       map: "1.1.0.2",
     },
     "route-unattached": {
@@ -1234,7 +1234,7 @@ Object.assign(globalThis, {
         "같은 게이트웨이에서 홈페이지는 열리는데, 라우트를 똑같이 만든 쇼핑몰은 404가 나옵니다.",
       ],
       steps: 1,
-      view: "network",
+      view: "placement",
       map: "1.1.0.3",
     },
     "image-pull": {
@@ -1624,7 +1624,7 @@ Object.assign(globalThis, {
         "게이트웨이와 HTTPRoute를 만들어 한 사이트의 요청을 경로에 따라 두 서비스로 나눕니다.",
       ],
       steps: 1,
-      view: "network",
+      view: "placement",
       map: "1.1.0.2",
     },
     "build-policy": {
@@ -1637,7 +1637,7 @@ Object.assign(globalThis, {
         "다른 네임스페이스의 클라이언트 하나에만, 포트 하나만 열어 주는 네트워크 정책을 작성합니다.",
       ],
       steps: 1,
-      view: "network",
+      view: "placement",
       map: "1.1.0.5",
     },
     "build-role": {

@@ -293,8 +293,8 @@ impl Attempt<'_> {
     /// Says that a Deployment of the learner's still has pods of an earlier template.
     fn rollout(&self) -> Option<Bilingual> {
         let has_old_pods = |own: &&Written<'_>| {
-            let status = own.now.part("status");
-            let count = |field: &str| status.at(field).as_int().unwrap_or(0);
+            let body = own.now.body_value();
+            let count = |field: &str| body.at("status").at(field).as_int().unwrap_or(0);
             own.now.resource() == Resource::DEPLOYMENTS
                 && count("updatedReplicas") < count("replicas")
         };
