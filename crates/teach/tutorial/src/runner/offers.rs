@@ -187,7 +187,8 @@ fn service_fault(entry: &Entry, session: &Session) -> Option<Offer> {
     let hosts: Vec<&str> = entry.text.split(|c| !is_part_of_host(c)).collect();
     let own = lines::namespace(&entry.text).unwrap_or("default");
     let is_called = |service: &&Object| {
-        let address = service.part("spec").at("clusterIP").as_str();
+        let body = service.body_value();
+        let address = body.at("spec").at("clusterIP").as_str();
         let is_its_name = |host: &str| {
             let mut labels = host.split('.');
             labels.next() == Some(service.name())

@@ -35,6 +35,16 @@ fn a_failed_request_names_the_fault_of_its_service_and_a_taken_offer_goes() {
 }
 
 #[test]
+fn a_failed_request_to_a_cluster_ip_names_the_fault_of_its_service() {
+    let service = "kubectl create service clusterip shop --tcp=80 --clusterip=10.96.0.77";
+    let mut reader = Reader::new(&[service, "ssh node-1 curl -sS -m 1 http://10.96.0.77"]);
+    reader.run(0);
+    reader.wait(2);
+    let failed = reader.run(1);
+    assert!(has_note(&failed, "service/shop: No pod matches"), "{failed:#?}");
+}
+
+#[test]
 fn a_block_that_a_later_one_kills_has_stopped() {
     let forward = "kubectl port-forward box 8080:80";
     let mut reader = Reader::new(&[POD, forward, "pkill -f 'kubectl port-forward'"]);
