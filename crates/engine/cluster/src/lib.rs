@@ -142,10 +142,10 @@ pub use sink::Sink;
 pub use summary::{PayloadSummary, StoreVerb, Summary};
 pub use topology::{Component, Topology, port};
 #[doc(hidden)]
-pub use traffic::Way;
-#[doc(hidden)]
 pub use traffic::steady;
 pub use traffic::{CallError, Hop};
+#[doc(hidden)]
+pub use traffic::{DnsQuery, Way};
 pub use zones::ZONE_LABEL;
 
 pub use orrery_api::{HttpRequest, Resource};

@@ -48,20 +48,24 @@ pub fn shell_word(text: &str) -> String {
 impl Cluster {
     /// Attaches or detaches the logs of the machines that a user is logged in to.
     pub(super) fn set_logs_attached(&mut self, attached: bool) {
-        let now = self.sim.now;
         for host in self.terminal.hosts_in_use() {
-            let at = usize::from(host.0);
-            let stopped = || Some(self.hosts[host].stopped_kubelet.as_ref()?.kubelet.clone());
-            let running = self.hosts[host].kubelet.get().filter(|_| attached);
-            let kubelet = running.cloned().map(Arc::new).or_else(stopped);
-            let path = self.hosts.state(host).and_then(|state| state.audit_log.clone());
-            let audit = path.and_then(|path| {
-                Some((path, self.masters.get(at)?.apiserver.get()?.audit_log().clone()))
-            });
-            let logs = attached.then_some(LogFiles { kubelet, audit, now });
-            Arc::make_mut(&mut self.terminal)
-                .set_virtual_files(host, logs.map(|logs| Arc::new(logs) as _));
+            self.set_logs_attached_on(host, attached);
         }
+    }
+
+    fn set_logs_attached_on(&mut self, host: HostId, attached: bool) {
+        let now = self.sim.now;
+        let at = usize::from(host.0);
+        let stopped = || Some(self.hosts[host].stopped_kubelet.as_ref()?.kubelet.clone());
+        let running = self.hosts[host].kubelet.get().filter(|_| attached);
+        let kubelet = running.cloned().map(Arc::new).or_else(stopped);
+        let path = self.hosts.state(host).and_then(|state| state.audit_log.clone());
+        let audit = path.and_then(|path| {
+            Some((path, self.masters.get(at)?.apiserver.get()?.audit_log().clone()))
+        });
+        let logs = attached.then_some(LogFiles { kubelet, audit, now });
+        Arc::make_mut(&mut self.terminal)
+            .set_virtual_files(host, logs.map(|logs| Arc::new(logs) as _));
     }
 
     /// Handles the pending host requests of terminal programs.
@@ -233,6 +237,18 @@ impl Cluster {
     ) -> Option<T> {
         self.terminal.host(host)?;
         self.with_machine_context(("/", None), host, inspect)
+    }
+
+    /// Returns a copy in which these machines can be inspected, also if nobody has logged in.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_files_of(&self, hosts: &[HostId]) -> Self {
+        let mut copy = self.clone();
+        for host in hosts {
+            copy.init_host_files(*host);
+            copy.set_logs_attached_on(*host, true);
+        }
+        copy
     }
 
     /// Does the same as `inspect_machine`, for a tool with a working directory and stdin. The

@@ -8,7 +8,7 @@ use std::net::{Ipv4Addr, SocketAddrV4};
 
 use super::hop::Hop;
 use super::routing::PacketSource;
-use super::{CallError, CallTrace, DataPlane, LOOKUP_DURATION};
+use super::{CallError, CallTrace, DataPlane, DnsQuery, LOOKUP_DURATION};
 use orrery_api::{Object, Resource, Str};
 use orrery_dns::{self as dns, DnsResponse, ForwardError, LookupResult, Question, Resolver, tools};
 use orrery_network::{Flow, Protocol};
@@ -159,13 +159,27 @@ impl DataPlane<'_> {
         trace: &mut CallTrace,
     ) -> Option<DnsResponse> {
         trace.elapsed += LOOKUP_DURATION;
-        source.resolver.servers.iter().find_map(|server| {
+        let before = self.sim.next_record();
+        let response = source.resolver.servers.iter().find_map(|server| {
             let to = SocketAddrV4::new(*server, port);
             let mut left = SERVERS_MAX;
             let query = Query { question, to, is_tcp, servers_left: &mut left };
             let result = self.send_query(source, query, trace);
             result.map_err(|error| self.record_failure(error, trace)).ok()
-        })
+        });
+        if let Some(pod) = &source.pod
+            && trace.is_recorded
+            && question.kind == dns::Kind::A
+        {
+            self.traffic.queries.add(DnsQuery {
+                before,
+                client: pod.key(),
+                name: question.name.clone(),
+                code: response.as_ref().map(|it| it.code),
+                address: response.iter().flat_map(DnsResponse::addresses).map(|it| it.1).next(),
+            });
+        }
+        response
     }
 
     fn record_failure(&mut self, error: Failure, trace: &mut CallTrace) {

@@ -105,6 +105,12 @@ impl Cluster {
         self.traffic.ways.ending_with(hop)
     }
 
+    /// Returns the latest of the pods' traced DNS queries for an address, oldest first.
+    #[doc(hidden)]
+    pub fn dns_queries(&self) -> impl Iterator<Item = &super::DnsQuery> {
+        self.traffic.queries.iter()
+    }
+
     /// Returns the steady traffic and its results.
     #[doc(hidden)]
     pub fn steady_traffic(&self) -> &SteadyTraffic {

@@ -30,6 +30,7 @@ mod kubectl;
 mod local_endpoints;
 mod lookup;
 mod pod_calls;
+mod queries;
 mod repeats;
 mod request;
 mod routing;
@@ -43,6 +44,7 @@ mod ways;
 
 pub use error::CallError;
 pub use hop::Hop;
+pub use queries::DnsQuery;
 pub(crate) use request::RequestId;
 pub(crate) use state::Traffic;
 pub use ways::Way;

@@ -30,6 +30,7 @@ pub(crate) struct Traffic {
     pub(super) steady: SteadyTraffic,
     pub(super) spans: SpanTrees,
     pub(super) ways: super::ways::Ways,
+    pub(super) queries: super::queries::Queries,
     pub(super) pod_calls: PodCallCache,
     /// The Services that have been deleted. An assumed call to one fails, where any other address
     /// without a Service is taken to be outside the cluster.
