@@ -14,9 +14,9 @@ use crate::page::Centre;
 use crate::text::t;
 use crate::widgets::Button;
 use orrery_i18n::story::kind_name;
-use orrery_i18n::{Lang, close_up as texts};
+use orrery_i18n::{Lang, Texts, close_up as texts};
 use orrery_ui_model::close_up;
-use orrery_view::close_up::{CONTROLLERS, Component, ComponentView};
+use orrery_view::close_up::{CONTROLLERS, Component, ComponentView, Diagram, DiagramKind};
 
 #[component]
 pub fn ComponentCloseUp() -> impl IntoView {
@@ -94,6 +94,11 @@ fn related(cx: CloseUpContext, open: Component) -> Option<AnyView> {
             button(texts::TELEMETRY[cx.lang.get()], Some(Component::Telemetry))
         }
         Component::Etcd if !cx.mode.is_embed() => button("Raft", None),
+        Component::Apiserver => {
+            let messages = Component::Diagram(Diagram::plain(DiagramKind::Messages));
+            button(texts::diagram::DIAGRAMS[cx.lang.get()], Some(messages))
+        }
+        Component::Diagram(open) => Some(diagrams(cx, open.kind)),
         _ => None,
     }
 }
@@ -110,6 +115,27 @@ fn controllers(cx: CloseUpContext, open: &Component) -> AnyView {
             }
             _ => (kind_name("Node", lang).to_owned(), it == *open),
         };
+        (it, text, is_open)
+    };
+    let all = of_kinds.chain([Component::NodeController]);
+    choice(cx, &texts::RELATED, all.map(option).collect())
+}
+
+fn diagrams(cx: CloseUpContext, open: DiagramKind) -> AnyView {
+    let option = |kind: DiagramKind| {
+        let text = close_up::diagram::title(kind)[cx.lang.get()].to_owned();
+        (Component::Diagram(Diagram::plain(kind)), text, kind == open)
+    };
+    choice(cx, &texts::diagram::DIAGRAMS, DiagramKind::ALL.map(option).into())
+}
+
+/// Renders a list of close-ups, each with its name and whether it is open.
+fn choice(
+    cx: CloseUpContext,
+    label: &'static Texts,
+    all: Vec<(Component, String, bool)>,
+) -> AnyView {
+    let option = |(it, text, is_open): (Component, String, bool)| {
         view! { <option value=it.name() selected=is_open>{text}</option> }
     };
     let choose = move |event: web_sys::Event| {
@@ -118,8 +144,8 @@ fn controllers(cx: CloseUpContext, open: &Component) -> AnyView {
             .for_each(|it| zoom_component(cx, it));
     };
     view! {
-        <select aria-label=t(&texts::RELATED) on:change=dom::while_mounted(choose)>
-            {of_kinds.chain([Component::NodeController]).map(option).collect_view()}
+        <select aria-label=t(label) on:change=dom::while_mounted(choose)>
+            {all.into_iter().map(option).collect_view()}
         </select>
     }
     .into_any()

@@ -103,8 +103,41 @@ pub const CONTROLLERS: [(&str, &str); 8] = [
     ("endpointslice-controller", "Service"),
 ];
 
-/// Returns whether a value of `zoom` asks for a component that has no close-up.
+/// What `zoom` has before the name of a diagram. After the name may come `/WORD,WORD`.
+pub const DIAGRAM_PREFIX: &str = "diagram:";
+
+/// The diagrams, each with its words. One that ends in a colon takes a value, and `*` stands for
+/// any kind of object.
+pub const DIAGRAMS: [(&str, &[&str]); 5] = [
+    ("timeline", &["containers", "system", "earlier", "pod:"]),
+    ("messages", &["reads", "status", "earlier", "*"]),
+    ("calls", &["dns"]),
+    ("objects", &["labels", "image", "address", "earlier", "*"]),
+    (
+        "machines",
+        &["versions", "kernel", "network", "cloud", "taints", "system", "oci", "node:", "dir:"],
+    ),
+];
+
+/// Returns the place in [`DIAGRAMS`] and the words of the diagram that a value of `zoom` names.
+pub fn diagram(zoom: &str) -> Option<(usize, Vec<&str>)> {
+    let name = zoom.strip_prefix(DIAGRAM_PREFIX)?;
+    let (name, words) = name.split_once('/').unwrap_or((name, ""));
+    let at = DIAGRAMS.iter().position(|(own, _)| *own == name)?;
+    let words: Vec<&str> = words.split_terminator(',').collect();
+    let allows = |known: &str, word: &str| match word.strip_prefix(known) {
+        Some(value) => value.is_empty() != known.ends_with(':'),
+        None => known == "*" && !word.is_empty(),
+    };
+    let is_known = |word: &&str| DIAGRAMS[at].1.iter().any(|known| allows(known, word));
+    words.iter().all(is_known).then_some((at, words))
+}
+
+/// Returns whether a value of `zoom` asks for a component or a diagram that does not exist.
 pub fn is_unknown_component(zoom: &str) -> bool {
+    if zoom.starts_with(DIAGRAM_PREFIX) {
+        return diagram(zoom).is_none();
+    }
     let Some(name) = zoom.strip_prefix(COMPONENT_PREFIX) else { return false };
     let is_controller = |name: &str| CONTROLLERS.iter().any(|(own, _)| *own == name);
     let is_known = match name.split_once('/') {

@@ -68,7 +68,7 @@ fn reference<'a>(
 }
 
 /// Returns the references to ConfigMaps, then those to Secrets, then those to claims.
-pub(crate) fn all(spec: &Value) -> Vec<Reference<'_>> {
+pub fn all(spec: &Value) -> Vec<Reference<'_>> {
     let mut all = Vec::new();
     for kind in &CONFIG_KINDS {
         in_containers(spec, kind.resource, "envFrom", &[kind.in_env_from], &mut all);

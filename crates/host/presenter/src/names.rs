@@ -45,7 +45,7 @@ pub(crate) fn resource_in(keys: &Keys, kind: &str) -> Option<Resource> {
 }
 
 /// Returns the resources that the CRDs among `keys` define, each in its storage version.
-fn custom_resources(keys: &Keys) -> impl Iterator<Item = Resource> {
+pub(crate) fn custom_resources(keys: &Keys) -> impl Iterator<Item = Resource> {
     objects_with_prefix(keys, Resource::CUSTOMRESOURCEDEFINITIONS, "").filter_map(|definition| {
         let mut versions = definition.part("spec").at("versions").items().iter();
         let stored = versions.find(|it| it.at("storage").as_bool() == Some(true))?;

@@ -370,6 +370,12 @@ impl Player {
         Some(own.map_or(start.moment.position, |it| it.at.position))
     }
 
+    /// Returns the number of commands before the lesson's first step, and before the present one.
+    pub fn commands_before(&self) -> Option<[usize; 2]> {
+        let before = |step: usize| Some(self.records.get(step)?.start.commands);
+        Some([before(0)?, before(self.current)?])
+    }
+
     fn is_graded_attempt(&self) -> bool {
         self.step().is_graded() && self.playback.is_none() && self.record().end.is_none()
     }

@@ -10,6 +10,7 @@ use orrery_scenario::{
     Reading,
 };
 use orrery_view::Bilingual;
+use orrery_view::close_up::Diagram;
 use orrery_view::flight::StepView;
 use orrery_view::focus::{Focus, is_setting};
 use orrery_view::player::{
@@ -187,6 +188,10 @@ impl Player {
         if phase == Phase::Predicting {
             // A highlight would point at the answer.
             focus.clear_highlights();
+            // A diagram would show it, or still be about the step before.
+            if Diagram::named(&focus.zoom).is_some() {
+                focus.zoom = Default::default();
+            }
         }
         PlayerStep {
             phase,

@@ -6,8 +6,9 @@ use crate::tokens::{Token, Tokens};
 use crate::translation::{Translation, markup_warning};
 use crate::{Action, Control, LessonStep, ScriptError, ShownFields, Task};
 use orrery_bundle::picture::{
-    BEATS, CHOICE, COMPONENT_PREFIX, COMPONENTS, CONTROLLERS, EVERYTHING, FIELDS, OUTPUT, PARTS,
-    ROLES, RULES, SETTINGS, STAGE, STAGES, TAB, TABS, YOU, is_unknown_component,
+    BEATS, CHOICE, COMPONENT_PREFIX, COMPONENTS, CONTROLLERS, DIAGRAM_PREFIX, DIAGRAMS, EVERYTHING,
+    FIELDS, OUTPUT, PARTS, ROLES, RULES, SETTINGS, STAGE, STAGES, TAB, TABS, YOU,
+    is_unknown_component,
 };
 
 /// Returns a warning for each line of a lesson's text with Markdown that is shown as plain text,
@@ -117,6 +118,24 @@ impl Reader {
     }
 }
 
+/// Returns the error for a component, a diagram or a diagram's word that does not exist.
+fn unknown_zoom(target: Token<'_>) -> ScriptError {
+    let (problem, names): (&str, Vec<String>) = match target.text.strip_prefix(DIAGRAM_PREFIX) {
+        Some(rest) => {
+            let name = rest.split('/').next().unwrap_or_default();
+            if let Some((_, words)) = DIAGRAMS.iter().find(|(own, _)| *own == name) {
+                return target.error(format!("the words of `{name}` are {}", words.join(", ")));
+            }
+            ("unknown diagram", DIAGRAMS.map(|(it, _)| format!("{DIAGRAM_PREFIX}{it}")).into())
+        }
+        None => {
+            let all = COMPONENTS.into_iter().chain(CONTROLLERS.map(|(name, _)| name));
+            ("unknown component", all.map(|it| format!("{COMPONENT_PREFIX}{it}")).collect())
+        }
+    };
+    target.unknown(problem, &names.iter().map(String::as_str).collect::<Vec<_>>())
+}
+
 /// Parses a `show` that names a file or chooses the picture; `None` for a view or an object.
 fn shown_setting(
     name: Token<'_>,
@@ -148,10 +167,7 @@ fn shown_setting(
         "zoom" => {
             let target = tokens.require("a pod or a workload")?;
             if is_unknown_component(target.text) {
-                let all = COMPONENTS.into_iter().chain(CONTROLLERS.map(|(name, _)| name));
-                let names: Vec<String> = all.map(|it| format!("{COMPONENT_PREFIX}{it}")).collect();
-                let names: Vec<&str> = names.iter().map(String::as_str).collect();
-                return Err(target.unknown("unknown component", &names));
+                return Err(unknown_zoom(target));
             }
             return Ok(Some(format!("zoom {}", target.text)));
         }

@@ -6,6 +6,7 @@
 
 mod apiserver;
 mod controller;
+mod diagram;
 mod etcd;
 mod kubelet;
 mod nodes;
@@ -24,11 +25,13 @@ use orrery_protocol::host::Change;
 use orrery_sim::RecordId;
 use orrery_view::close_up::{Component, ComponentView, Inside};
 use orrery_view::masters::PodMark;
-use orrery_view::pod::PodDisplayState;
+use orrery_view::pod::{OwnerSlot, PodDisplayState};
+use orrery_view::rollout::color;
 use orrery_view::subject::ObjectId;
 
-use crate::context::{Context, UPDATE_CYCLE};
+use crate::context::{Context, Refresh, UPDATE_CYCLE};
 use crate::map::pods::{has_generated_name, status, workload};
+use crate::map::rollouts::revisions_of;
 use crate::records::Entry;
 
 /// Maximum number of records that are remembered for a component.
@@ -40,6 +43,9 @@ const CYCLE: u64 = UPDATE_CYCLE / 2;
 pub(crate) struct ComponentZoom {
     open: Option<(Component, Index)>,
     placements: scheduler::Placements,
+    diagram: diagram::DiagramState,
+    /// The branch, the moment and the step for which the open diagram was built.
+    diagram_end: Option<(BranchId, RecordId, Option<[usize; 2]>)>,
     sent: Option<Arc<ComponentView>>,
 }
 
@@ -49,6 +55,8 @@ struct Source<'a> {
     cx: Context<'a>,
     /// The object that the step or the selection is about. A close-up prefers it to the latest.
     about: Option<&'a ObjectId>,
+    /// The number of commands before the open lesson's first step, and before its present one.
+    commands_before: Option<[usize; 2]>,
 }
 
 /// A close-up's contents, with the latest record in them.
@@ -58,6 +66,8 @@ impl ComponentZoom {
     pub(crate) fn open(&mut self, component: Component) {
         self.open = Some((component, Index::default()));
         self.placements = scheduler::Placements::default();
+        self.diagram = diagram::DiagramState::default();
+        self.diagram_end = None;
     }
 
     pub(crate) const fn is_open(&self) -> bool {
@@ -70,11 +80,16 @@ impl ComponentZoom {
     }
 
     /// Returns the close-up, if it has changed.
-    pub(crate) fn update(&mut self, cx: Context<'_>, about: Option<&ObjectId>) -> Option<Change> {
+    pub(crate) fn update(
+        &mut self,
+        cx: Context<'_>,
+        about: Option<&ObjectId>,
+        commands_before: Option<[usize; 2]>,
+    ) -> Option<Change> {
         // A moment on the way of a seek would start the picture moving.
         let is_due = (cx.is_urgent() || cx.frame % CYCLE == 2) && !cx.session.is_seeking();
         let (component, index) = self.open.as_mut().filter(|_| is_due)?;
-        let source = Source { cx, about };
+        let source = Source { cx, about, commands_before };
         let session = cx.session;
         let contents = match &*component {
             Component::Apiserver => {
@@ -89,6 +104,19 @@ impl ComponentZoom {
             Component::Etcd => etcd::inside(source),
             Component::Kubelet(node) => {
                 kubelet::inside(source, node, index.read(session, kubelet::needs))
+            }
+            Component::Diagram(diagram) => {
+                // A diagram reads more than the others do, so it is built half as often.
+                let end =
+                    Some((session.active(), session.cluster().next_record(), commands_before));
+                let is_turn = cx.is_urgent() || cx.frame % UPDATE_CYCLE == 2;
+                if !is_turn
+                    || std::mem::replace(&mut self.diagram_end, end) == end
+                        && cx.refresh != Refresh::All
+                {
+                    return None;
+                }
+                self.diagram.inside(source, diagram, index)
             }
             Component::Telemetry => {
                 telemetry::inside(source, index.read(session, apiserver::needs))
@@ -111,6 +139,7 @@ fn is_working(cluster: &Cluster, component: &Component, inside: &Inside) -> bool
     let has_kubelet =
         |node: &str| cluster.topology().host(node).is_some_and(|it| cluster.kubelet(it).is_some());
     match (component, inside) {
+        (Component::Diagram(_), _) => true,
         (Component::Apiserver | Component::Telemetry, _) => {
             masters.any(|at| cluster.apiserver(at).is_some())
         }
@@ -142,6 +171,15 @@ impl<'a> Source<'a> {
         let look = object.get::<Pod>().map_or(PodDisplayState::Ready, |it| status(object, it).0);
         let owner = workload(object, self.cx.pictures.keys());
         PodMark { name: name.into(), slot: self.cx.pictures.color_of(&owner), look }
+    }
+
+    /// Returns the color of the revision from which a Deployment's pod was made.
+    fn revision_color(self, pod: &Object) -> Option<OwnerSlot> {
+        let set = &pod.meta().controller()?.name;
+        let owner = workload(pod, self.cx.pictures.keys());
+        let revisions = revisions_of(self.cluster(), &owner)?.kept;
+        let (_, revision) = revisions.iter().find(|(name, _)| name == set)?;
+        Some(color(self.cx.pictures.color_of(&owner), revision.shade))
     }
 }
 

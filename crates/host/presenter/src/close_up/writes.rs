@@ -21,6 +21,7 @@ type Version<'a> = Option<&'a Arc<KeyValue<Stored>>>;
 pub(super) struct Write<'a> {
     pub record: RecordId,
     pub time: Time,
+    pub position: u64,
     pub revision: u64,
     pub key: &'a str,
     pub id: ObjectId,
@@ -56,11 +57,21 @@ fn written(record: &Record) -> Option<(&str, KeyChange)> {
 /// Returns the writes that led to the moment shown, newest first. Those of the system's own objects
 /// are left out, unless the user made them.
 pub(super) fn latest(session: &Session) -> impl Iterator<Item = Write<'_>> {
+    let start = session.done().first().map_or(u64::MAX, |it| it.at.position);
+    let terminal = Writer::At(session.cluster().topology().address(Component::Terminal));
+    let own = since(session, RecordId::default()).take_while(move |it| it.position >= start);
+    own.filter(move |it| {
+        let is_users = !it.id.is_system() && !it.id.namespace.is_empty();
+        is_users || it.origin.writer == Some(terminal)
+    })
+}
+
+/// Returns the writes from a record up to the moment shown, newest first, but no Lease or Event.
+pub(super) fn since(session: &Session, first: RecordId) -> impl Iterator<Item = Write<'_>> {
     let cluster = session.cluster();
     let records = session.timeline();
-    let start = session.done().first().map_or(u64::MAX, |it| it.at.position);
-    let terminal = Writer::At(cluster.topology().address(Component::Terminal));
     let all = records.writes_before(cluster.next_record()).take(SEARCHED_MAX);
+    let all = all.take_while(move |write| write.record >= first);
     // Revisions only rise, so a higher one before a lower one was discarded by a restore.
     let mut highest = cluster.store().map_or(0, |it| it.revision());
     let mut lowest_kept = u64::MAX;
@@ -74,16 +85,15 @@ pub(super) fn latest(session: &Session) -> impl Iterator<Item = Write<'_>> {
         true
     });
     let entries = kept.filter_map(|write| Some((write, records.get(write.record)?)));
-    let own = entries.take_while(move |(_, entry)| entry.position >= start);
-    own.filter_map(move |(write, entry)| {
+    entries.filter_map(move |(write, entry)| {
         let (key, change) = written(&entry.payload).filter(|(key, _)| !is_high_churn(key))?;
         let id = id_from_store_key(key).or_else(|| custom_id(cluster.store()?.keys(), key));
         // A key that `etcdctl` wrote need not be an object's.
         let id = id.unwrap_or_else(|| ObjectId::new("", "", key));
-        let is_users = !id.is_system() && !id.namespace.is_empty();
-        (is_users || write.origin.writer == Some(terminal)).then_some(Write {
+        Some(Write {
             record: write.record,
             time: entry.time,
+            position: entry.position,
             revision: write.revision,
             key,
             id,

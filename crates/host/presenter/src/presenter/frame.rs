@@ -318,7 +318,8 @@ impl Presenter {
         };
         let selected = || self.derived.inspector.selected()?.object().cloned();
         let about = self.component.is_open().then(|| of_story.or_else(of_lesson).or_else(selected));
-        self.out.extend(self.component.update(context!(self), about.flatten().as_ref()));
+        let before = self.derived.player.as_ref().and_then(|it| it.commands_before());
+        self.out.extend(self.component.update(context!(self), about.flatten().as_ref(), before));
     }
 
     fn emit_masters(&mut self) {

@@ -32,7 +32,7 @@ fn texts(film: &Film) -> Vec<(&str, f64, f64)> {
 }
 
 /// Checks the film at each size, and returns the words of the English ones.
-fn assert_fits(what: &str, draw: &dyn Fn(Screen<'_>) -> Film) -> Vec<String> {
+pub(super) fn assert_fits(what: &str, draw: &dyn Fn(Screen<'_>) -> Film) -> Vec<String> {
     let mut all = Vec::new();
     for (size, lang) in SIZES.into_iter().flat_map(|it| [(it, Lang::En), (it, Lang::Ko)]) {
         let film = draw(Screen { size, lang, stages: &[], is_step: false });

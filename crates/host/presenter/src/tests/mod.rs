@@ -8,6 +8,7 @@ mod causes;
 mod close_up_fit;
 mod close_up_truth;
 mod diagnosis;
+mod diagrams;
 mod document;
 mod downloads;
 mod editing;

@@ -2,6 +2,7 @@
 
 pub mod apiserver;
 pub mod controller;
+pub mod diagram;
 pub mod etcd;
 pub mod kubelet;
 pub mod nodes;

@@ -6,6 +6,7 @@
 
 mod apiserver;
 mod controller;
+pub mod diagram;
 mod etcd;
 mod kubelet;
 mod nodes;
@@ -37,12 +38,16 @@ pub fn title(view: &ComponentView, lang: Lang) -> String {
         (Component::Kubelet(node), _) if !node.is_empty() => texts::inside_kubelet(node),
         (Component::Kubelet(_), _) => texts::INSIDE_KUBELET.into(),
         (Component::Telemetry, _) => texts::TELEMETRY.into(),
+        (Component::Diagram(it), _) => diagram::title(it.kind).into(),
     };
     title.brief(lang)
 }
 
 /// Returns the name of the symbol by which the map shows a component.
 pub const fn symbol(component: &Component) -> &'static str {
+    if let Component::Diagram(it) = component {
+        return diagram::symbol(it.kind);
+    }
     match component.part() {
         Part::Apiserver => "apiserver",
         Part::Scheduler => "scheduler",
@@ -67,6 +72,10 @@ pub fn sentence(view: &ComponentView, lang: Lang) -> String {
         Inside::Etcd(database) => etcd::sentence(database, lang),
         Inside::Kubelet(start) => kubelet::sentence(start, lang),
         Inside::Telemetry(it) => telemetry::sentence(it),
+        Inside::Timeline(it) => diagram::timeline::sentence(it),
+        Inside::Sequence(it) => diagram::sequence::sentence(it),
+        Inside::Objects(it) => diagram::objects::sentence(it, lang),
+        Inside::Machines(it) => diagram::machines::sentence(it),
     };
     message.brief(lang)
 }
@@ -80,6 +89,7 @@ fn invitation(component: &Component, lang: Lang) -> Message {
         Component::Etcd => texts::NOT_RUNNING.into(),
         Component::Kubelet(_) => texts::kubelet::NO_POD.into(),
         Component::Telemetry => texts::telemetry::NO_POD.into(),
+        Component::Diagram(it) => diagram::invitation(it.kind).into(),
     }
 }
 
@@ -99,6 +109,10 @@ pub fn film(view: &ComponentView, before: Option<&ComponentView>, screen: Screen
         Inside::Etcd(database) => etcd::draw(canvas, database, since),
         Inside::Kubelet(start) => kubelet::draw(canvas, start, before),
         Inside::Telemetry(it) => telemetry::draw(canvas, it),
+        Inside::Timeline(it) => diagram::timeline::draw(canvas, it),
+        Inside::Sequence(it) => diagram::sequence::draw(canvas, it, since),
+        Inside::Objects(it) => diagram::objects::draw(canvas, it),
+        Inside::Machines(it) => diagram::machines::draw(canvas, it),
     })
 }
 

@@ -4,12 +4,17 @@
 
 mod apiserver;
 mod controller;
+mod diagram;
 mod etcd;
 mod kubelet;
+pub mod machines;
 mod nodes;
+pub mod objects;
 mod rollout;
 mod scheduler;
+pub mod sequence;
 mod telemetry;
+pub mod timeline;
 
 use orrery_bundle::picture::COMPONENT_PREFIX as PREFIX;
 use serde::{Deserialize, Serialize};
@@ -19,6 +24,7 @@ use crate::subject::{Location, ObjectId, Part};
 
 pub use apiserver::{Effect, Request};
 pub use controller::{ControlLoop, Count, Round};
+pub use diagram::{Diagram, DiagramKind, Presence, is_named};
 pub use etcd::{Database, KeyChange, KeyRow, KeyValue, Transfer, TransferKind};
 pub use kubelet::{ContainerMark, Phase, PhaseKind, PodStart};
 pub use nodes::{Heartbeats, Link, PodRecord, WatchedNode};
@@ -41,6 +47,8 @@ pub enum Component {
     Kubelet(SmolStr),
     /// The programs through which logs and metrics reach kubectl.
     Telemetry,
+    /// No component, but a diagram of what several of them do.
+    Diagram(Diagram),
 }
 
 impl Component {
@@ -69,7 +77,9 @@ impl Component {
 
     /// Returns the component that a value of `zoom` names.
     pub fn named(zoom: &str) -> Option<Self> {
-        let name = zoom.strip_prefix(PREFIX)?;
+        let Some(name) = zoom.strip_prefix(PREFIX) else {
+            return Diagram::named(zoom).map(Self::Diagram);
+        };
         let (name, subject) = name.split_once('/').unwrap_or((name, ""));
         let (namespace, object) = subject.split_once('/').unwrap_or_default();
         let kind = CONTROLLERS.iter().find(|(own, _)| *own == name).map_or("", |(_, kind)| kind);
@@ -98,6 +108,7 @@ impl Component {
             Self::Etcd => "etcd",
             Self::Kubelet(_) => "kubelet",
             Self::Telemetry => "telemetry",
+            Self::Diagram(diagram) => return diagram.name(),
         };
         match self {
             Self::Kubelet(node) if !node.is_empty() => format!("{PREFIX}{name}/{node}"),
@@ -116,6 +127,7 @@ impl Component {
             Self::Controller(_) | Self::NodeController => Part::Controllers,
             Self::Etcd => Part::Etcd,
             Self::Kubelet(_) | Self::Telemetry => Part::Kubelet,
+            Self::Diagram(_) => Part::Host,
         }
     }
 }
@@ -142,6 +154,10 @@ pub enum Inside {
     Etcd(Database),
     Kubelet(PodStart),
     Telemetry(Telemetry),
+    Timeline(timeline::Timeline),
+    Sequence(sequence::Sequence),
+    Objects(objects::ObjectGraph),
+    Machines(machines::Machines),
 }
 
 /// How far something has come in one stage.

@@ -5,7 +5,9 @@ mod challenges;
 mod checks;
 mod grading;
 
+use orrery_ui_model::close_up::film;
 use orrery_view::app::AppQuery;
+use orrery_view::close_up::{Component, Diagram, Inside};
 use orrery_view::layout::terminal_height;
 use orrery_view::library::{CHALLENGES, COURSE};
 use orrery_view::player::{Outcome, Phase, PlayerStep};
@@ -69,6 +71,17 @@ fn a_prediction_comes_first_and_reading_starts_no_branch() {
     page.act(PlayerAction::Predict("1".into()));
     let prediction = page.step().prediction.clone().unwrap();
     assert_eq!((prediction.answer.as_str(), prediction.is_right, page.branches()), ("2", false, 1));
+}
+
+#[test]
+fn a_diagram_opens_once_the_prediction_is_made() {
+    let mut page =
+        Page::opened(LESSON.replace("beat Scale\n", "beat Scale\nshow zoom diagram:timeline\n"));
+    page.watch();
+    page.act(PlayerAction::Next);
+    assert_eq!((page.step().phase, page.step().focus.zoom.as_str()), (Phase::Predicting, ""));
+    page.act(PlayerAction::Predict("1".into()));
+    assert_eq!(page.step().focus.zoom, "diagram:timeline");
 }
 
 #[test]
@@ -229,6 +242,18 @@ fn a_command_ends_a_step_that_would_take_a_day() {
     assert_eq!(page.step().error.as_deref(), Some("2: the step was interrupted"));
 }
 
+/// Checks that the step's diagram, if it has one, is not empty and fits at every size.
+fn assert_diagram_is_drawn(page: &mut Page, what: &str) {
+    let Some(diagram) = Diagram::named(&page.step().focus.zoom) else { return };
+    page.send(Intent::ZoomComponent(Component::Diagram(diagram)));
+    page.host.run(Duration::ZERO);
+    page.drain();
+    let view = page.component.clone().unwrap();
+    assert_ne!(view.inside, Inside::Idle, "{what}");
+    super::close_up_fit::assert_fits(what, &|screen| film(&view, None, screen));
+    page.send(Intent::Zoom(None));
+}
+
 #[test]
 fn the_whole_course_plays_to_its_end() {
     let library = library();
@@ -239,6 +264,9 @@ fn the_whole_course_plays_to_its_end() {
         loop {
             let player = page.player.clone().unwrap();
             assert_eq!(player.step.error, None, "{}", entry.id);
+            if player.step.phase == Phase::Done {
+                assert_diagram_is_drawn(&mut page, &format!("{} {}", entry.id, player.current + 1));
+            }
             page.send(Intent::Player(match player.step.phase {
                 Phase::Predicting => PlayerAction::Predict(String::new()),
                 Phase::Working => PlayerAction::ShowSolution,
