@@ -7,10 +7,9 @@ mod footer;
 mod head;
 mod panels;
 mod prose;
+mod question;
 mod step;
 mod terms;
-
-use std::sync::Arc;
 
 use leptos::attr::custom::custom_attribute;
 use leptos::prelude::*;
@@ -19,7 +18,7 @@ use crate::context::{context, feature_context};
 use crate::derived::memo;
 use crate::dom;
 use crate::text::t;
-use orrery_i18n::{course, player as texts};
+use orrery_i18n::course;
 use orrery_ui_model::intent::Intent;
 use orrery_view::Bilingual;
 use orrery_view::player::{CheckView, Phase, PlayerAction, PlayerStep, PlayerView};
@@ -56,6 +55,7 @@ pub struct PlayerState {
     is_moving: RwSignal<bool>,
     /// The position at which Next was last pressed after a task, and so may have asked.
     asked_at: StoredValue<Option<(usize, usize)>>,
+    question: RwSignal<Option<question::Question>>,
 }
 
 impl PlayerState {
@@ -97,19 +97,12 @@ fn navigate(cx: PlayerContext, state: PlayerState, action: PlayerAction) {
     let Some(name) = files.into_iter().flatten().find(is_edited) else {
         return perform(cx, state, action);
     };
-    let question = texts::may_replace_file(&name).brief(cx.lang.get_untracked());
-    let go_on = move || {
-        // The learner may have left the step meanwhile.
-        if state.position.try_get_untracked() == Some(position) {
-            cx.editor.files.discard_edits(&name);
-            perform(cx, state, action.clone());
-        }
-    };
-    cx.toasts.offer(&question, Some((&texts::GO_ON, Arc::new(go_on))));
+    state.question.set(Some(question::Question { file: name, action, position }));
 }
 
 /// Performs an action, which can take a large cluster seconds.
 fn perform(cx: PlayerContext, state: PlayerState, action: PlayerAction) {
+    state.question.set(None);
     act(cx, action);
     state.is_moving.set(true);
     cx.after_worker(Box::new(move || _ = state.is_moving.try_set(false)));
@@ -140,6 +133,7 @@ pub fn Player() -> impl IntoView {
         guess: RwSignal::new(String::new()),
         is_moving: RwSignal::new(false),
         asked_at: StoredValue::new(None),
+        question: RwSignal::new(None),
     };
     let title = part(cx, |view| view.title.clone());
     let headings = part(cx, |view| {
@@ -195,6 +189,7 @@ pub fn Player() -> impl IntoView {
             {move || step::question(cx, state)}
             {control::control(cx)}
             {choices::control(cx)}
+            {move || question::question(cx, state)}
             <div class="player__foot">{move || footer::footer(cx, state)}</div>
         </section>
     }
