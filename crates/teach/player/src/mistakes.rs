@@ -74,6 +74,9 @@ impl Player {
         let Some(first) = (0..checks).find(|at| fails(*at)).filter(|_| self.has_tried) else {
             return Mistakes::default();
         };
+        // Waiting for a rollout repairs nothing that had to be kept.
+        let all = self.step().task.iter().flat_map(|it| &it.checks);
+        let has_broken = all.enumerate().any(|(at, it)| it.is_kept && fails(at));
         let start = self.start_cluster(session);
         let since = self.record().start.moment.time;
         let runs = session.cluster().terminal().runs().newest_first();
@@ -99,7 +102,7 @@ impl Player {
             found: failed
                 .or_else(|| attempt.of_check(&self.step().task.as_ref()?.checks, first))
                 .or_else(|| attempt.fault())
-                .or_else(|| attempt.rollout().filter(|_| is_recent)),
+                .or_else(|| attempt.rollout().filter(|_| is_recent && !has_broken)),
             last_change: attempt.last_change(),
         }
     }

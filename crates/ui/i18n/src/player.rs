@@ -52,11 +52,11 @@ crate::texts! {
     is_rolling_out(name: &str) = "The Deployment `{name}` still has old pods. Watch its rollout.",
         "디플로이먼트 `{name}`에 이전 파드가 아직 남아 있습니다. 롤아웃을 지켜보세요.";
     set_in_vain(field: &str, kind: &str, name: &str, value: &str) =
-        "You set `{field}` of the {kind} `{name}` to `{value}`. This check still fails.",
-        "{kind} `{name}`의 `{field}`에 설정한 값은 `{value}`입니다. 이 검사는 아직 통과하지 못했습니다.";
+        "You set `{field}` of the {kind} `{name}` to `{value}`. This check fails.",
+        "{kind} `{name}`의 `{field}`에 설정한 값은 `{value}`입니다. 이 검사는 통과하지 못했습니다.";
     changed_in_vain(kind: &str, name: &str) =
-        "Your {kind} `{name}` is stored. This check still fails.",
-        "{kind} `{name}`{은} 저장되었습니다. 이 검사는 아직 통과하지 못했습니다.";
+        "Your {kind} `{name}` is stored. This check fails.",
+        "{kind} `{name}`{은} 저장되었습니다. 이 검사는 통과하지 못했습니다.";
     check_printed(line: &str) = "The check found: `{line}`", "검사 결과: `{line}`";
     replaces_file(name: &str) = "This command replaces what you have in {name}.",
         "이 명령은 {name}의 내용을 덮어씁니다.";
