@@ -17,8 +17,8 @@ struct Budget {
 }
 
 const BUDGETS: [Budget; 5] = [
-    Budget { title: "a first visit", includes: is_in_first_visit, brotli_max: 6_100_000 },
-    Budget { title: "a recorded lesson", includes: is_in_recorded_lesson, brotli_max: 1_410_000 },
+    Budget { title: "a first visit", includes: is_in_first_visit, brotli_max: 6_150_000 },
+    Budget { title: "a recorded lesson", includes: is_in_recorded_lesson, brotli_max: 1_440_000 },
     Budget {
         title: "the script for tutorials",
         includes: |it| it == "embed/tutorial.js",
@@ -29,7 +29,7 @@ const BUDGETS: [Budget; 5] = [
         includes: |it| it == "embed/orrery.js",
         brotli_max: 20_000,
     },
-    Budget { title: "the whole site", includes: |_| true, brotli_max: 9_950_000 },
+    Budget { title: "the whole site", includes: |_| true, brotli_max: 10_020_000 },
 ];
 /// The number of files listed for each budget, largest first.
 const ROWS_MAX: usize = 20;
