@@ -109,7 +109,7 @@ pub const DIAGRAM_PREFIX: &str = "diagram:";
 /// The diagrams, each with its words. One that ends in a colon takes a value, and `*` stands for
 /// any kind of object.
 pub const DIAGRAMS: [(&str, &[&str]); 5] = [
-    ("timeline", &["containers", "system", "earlier", "pod:"]),
+    ("timeline", &["containers", "probes", "endpoints", "system", "earlier", "pod:"]),
     ("messages", &["reads", "status", "earlier", "*"]),
     ("calls", &["dns"]),
     ("objects", &["labels", "image", "address", "earlier", "*"]),

@@ -94,6 +94,21 @@ fn the_timeline_marks_each_restart_that_kubectl_counts() {
 }
 
 #[test]
+fn a_pod_leaves_the_endpoints_after_its_third_failed_probe() {
+    let mut page = Page::after_script(KUBEADM);
+    let probe = r#"{"name":"nginx","readinessProbe":{"httpGet":{"port":80},"periodSeconds":2}}"#;
+    let patch =
+        format!(r#"{{"spec":{{"replicas":1,"template":{{"spec":{{"containers":[{probe}]}}}}}}}}"#);
+    page.run_for(&format!("{WEB}; kubectl patch deployment web -p '{patch}'"), 40);
+    page.run_for("kubectl expose deployment web --port=80", 2);
+    page.run_for("kubectl exec deploy/web -- rm /usr/share/nginx/html/index.html", 12);
+    let Inside::Timeline(it) = open(&mut page, "timeline/probes,endpoints") else { panic!() };
+    let [life] = &it.lives[..] else { panic!("{it:?}") };
+    let [(None, Some(left))] = life.served[..] else { panic!("{life:?}") };
+    assert_eq!(life.incidents.iter().filter(|it| it.0 <= left).count(), 3, "{life:?}");
+}
+
+#[test]
 fn messages_follow_a_deployment_from_the_user_to_the_kubelet() {
     let mut page = Page::after_script(KUBEADM);
     page.run_for(WEB, 20);

@@ -28,6 +28,8 @@ crate::texts! {
     CORDONED = "cordoned", "cordon 상태";
     PREEMPTED = "preempted", "선점됨";
     EVICTED = "evicted", "축출됨";
+    PROBE_FAILED = "probe fails", "프로브 실패";
+    ENDPOINT = "in endpoints", "엔드포인트";
     RESTART = "restart", "재시작";
 
     OF_MESSAGES = "Time runs down. Each client talks only to the API server, and a drum marks a write to etcd.",
@@ -45,8 +47,8 @@ crate::texts! {
 
     OF_OBJECTS = "An arrow leads from an object to one that it owns, selects or names.",
         "화살표는 오브젝트가 소유하거나 선택하거나 참조하는 대상을 가리킵니다.";
-    OF_CHANGED_OBJECTS = "An arrow leads from an object to one that it owns, selects or names. Blue is new or changed, and grey is gone.",
-        "화살표는 오브젝트가 소유하거나 선택하거나 참조하는 대상을 가리킵니다. 파란색은 새로 생기거나 바뀐 것, 회색은 없어진 것입니다.";
+    OF_CHANGED_OBJECTS = "An arrow leads from an object to one that it owns, selects or names. Blue is new or changed, and what is struck out is gone.",
+        "화살표는 오브젝트가 소유하거나 선택하거나 참조하는 대상을 가리킵니다. 파란색은 새로 생기거나 바뀐 것, 취소선은 없어진 것입니다.";
     names_missing(from: &str, to: &str) = "`{from}` names `{to}`, which does not exist.",
         "`{from}`에서 참조하는 `{to}` 오브젝트가 없습니다.";
     is_refused(route: &str, gateway: &str, reason: &str) =
@@ -61,10 +63,13 @@ crate::texts! {
 
     OF_MACHINES = "Each kubelet has its runtime run the pods that the API server, or a file, asks for.",
         "kubelet은 API 서버나 파일이 요구하는 파드를 런타임을 통해 실행합니다.";
-    OF_CHANGED_MACHINES = "Each kubelet has its runtime run the pods that the API server, or a file, asks for. Blue is new or changed, and grey is gone.",
-        "kubelet은 API 서버나 파일이 요구하는 파드를 런타임을 통해 실행합니다. 파란색은 새로 생기거나 바뀐 것, 회색은 없어진 것입니다.";
+    OF_CHANGED_MACHINES = "Each kubelet has its runtime run the pods that the API server, or a file, asks for. Blue is new or changed, and what is struck out is gone.",
+        "kubelet은 API 서버나 파일이 요구하는 파드를 런타임을 통해 실행합니다. 파란색은 새로 생기거나 바뀐 것, 취소선은 없어진 것입니다.";
     OF_CLOUD = "While it runs, cloud-controller-manager keeps the cloud’s routes and load balancers in line with the Nodes and Services.",
         "cloud-controller-manager는 실행 중인 동안 클라우드의 라우트와 로드 밸런서를 노드와 서비스에 맞춥니다.";
+    TO_API_SERVER = "connected to the API server", "API 서버에 연결됨";
+    NOT_TO_API_SERVER = "not connected to the API server", "API 서버에 연결 안 됨";
+    NO_API_SERVER = "no API server runs", "실행 중인 API 서버 없음";
     STOPPED = "not running", "실행 안 됨";
     NO_NODE = "no Node object", "노드 미등록";
     OUTSIDE_PODS = "in no pod", "파드 밖";

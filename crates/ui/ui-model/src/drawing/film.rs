@@ -22,6 +22,8 @@ const LARGEST: (f64, f64) = (860.0, 400.0);
 const SMALLEST: (f64, f64) = (360.0, 270.0);
 const SCALES: (f64, f64) = (0.6, 1.6);
 const NARROW: f64 = 600.0;
+/// The most by which a picture with little in it is magnified further.
+const FILL_MAX: f64 = 1.4;
 /// The height from which a narrow picture stacks its parts, and the most that it takes.
 const TALL: (f64, f64) = (440.0, 500.0);
 /// The milliseconds that a film takes at least, at most in a lesson's step, and at most otherwise.
@@ -98,6 +100,8 @@ pub(crate) struct Canvas<'a> {
     pub spots: Vec<Spot>,
     /// Whether the trips of earlier stages leave their trails.
     pub keeps_trails: bool,
+    /// The size that is enough for the picture, if it may be magnified to fill the screen.
+    pub content: Option<(f64, f64)>,
     trails: Vec<Trail>,
     stages: &'a [SmolStr],
     /// When the next beat is. Only the variant counts.
@@ -116,10 +120,10 @@ pub(crate) fn shoot(screen: Screen<'_>, draw: &dyn Fn(&mut Canvas<'_>)) -> Film 
     let w = (width / scale).clamp(SMALLEST.0, LARGEST.0).floor();
     let is_narrow = w < NARROW;
     let h = (height / scale).clamp(SMALLEST.1, if is_narrow { TALL.1 } else { LARGEST.1 }).floor();
-    let take = |pace: f64| {
+    let take = |pace: f64, fill: f64| {
         let mut canvas = Canvas {
-            w,
-            h,
+            w: (w / fill).floor(),
+            h: (h / fill).floor(),
             is_narrow,
             is_tall: is_narrow && h >= TALL.0,
             lang: screen.lang,
@@ -128,6 +132,7 @@ pub(crate) fn shoot(screen: Screen<'_>, draw: &dyn Fn(&mut Canvas<'_>)) -> Film 
             front: Svg::default(),
             spots: Vec::new(),
             keeps_trails: false,
+            content: None,
             trails: Vec::new(),
             stages: screen.stages,
             tense: if screen.stages.is_empty() { NOW } else { Cue::Past },
@@ -137,13 +142,19 @@ pub(crate) fn shoot(screen: Screen<'_>, draw: &dyn Fn(&mut Canvas<'_>)) -> Film 
         draw(&mut canvas);
         canvas
     };
-    let mut canvas = take(1.0);
+    let mut canvas = take(1.0, 1.0);
+    let room = canvas.content.filter(|_| !is_narrow).map(|it| (w / it.0.max(NARROW)).min(h / it.1));
+    let fill = room.map_or(1.0, |it| it.clamp(1.0, FILL_MAX));
+    if fill > 1.0 {
+        canvas = take(1.0, fill);
+    }
     let most = if screen.is_step { STEP_MILLIS_MAX } else { MILLIS_MAX };
     let wanted = canvas.clock.clamp(MILLIS_MIN, most);
     if canvas.clock > 0.0 && wanted != canvas.clock {
-        canvas = take(wanted / canvas.clock);
+        canvas = take(wanted / canvas.clock, fill);
     }
-    let Canvas { h, back, front, trails, spots, clock: millis, .. } = canvas;
+    let scale = scale * fill;
+    let Canvas { w, h, back, front, trails, spots, clock: millis, .. } = canvas;
     Film { size: (w, h), scale, back: back.markup, front: front.markup, trails, spots, millis }
 }
 

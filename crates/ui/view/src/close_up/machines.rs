@@ -47,6 +47,8 @@ pub struct Daemon {
     pub name: SmolStr,
     /// Its version, if that was asked for.
     pub version: SmolStr,
+    /// Whether systemd runs it.
+    pub is_unit: bool,
     pub is_running: bool,
     pub is_changed: bool,
 }

@@ -26,6 +26,8 @@ pub struct Vertex {
     pub pods: Vec<PodMark>,
 }
 
+/// Maximum number of facts of one vertex.
+pub const FACTS_MAX: usize = 4;
 /// The value of a fact about a direction in which a NetworkPolicy has no rule.
 pub const NO_RULE: &str = "[]";
 

@@ -38,6 +38,8 @@ pub struct Life {
     pub slot: OwnerSlot,
     pub spans: Vec<Span>,
     pub incidents: Vec<(u64, Incident)>,
+    /// The stretches in which a pod was a ready endpoint, if those were asked for.
+    pub served: Vec<(Option<u64>, Option<u64>)>,
     /// When the object was removed.
     pub ended: Option<u64>,
     /// The reason of a pod's condition DisruptionTarget; may be empty.
@@ -65,6 +67,7 @@ pub struct Span {
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum Incident {
     Restart,
+    ProbeFailed,
     PowerOff,
     PowerOn,
 }

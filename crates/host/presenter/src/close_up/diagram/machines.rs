@@ -18,7 +18,7 @@ use orrery_view::close_up::machines::{
 use orrery_view::close_up::{Diagram, Presence, is_named};
 use orrery_view::masters::PodMark;
 use orrery_view::owners::SYSTEM_COLOUR;
-use orrery_view::pod::PodDisplayState;
+use orrery_view::pod::{OwnerSlot, PodDisplayState};
 use orrery_view::subject::is_system;
 use smol_str::{SmolStr, ToSmolStr, format_smolstr};
 
@@ -29,6 +29,8 @@ use crate::lookup::{all_served, stored};
 /// Maximum number of machines, and of the pods, containers and files of each.
 const MACHINES_MAX: usize = 4;
 const ITEMS_MAX: usize = 24;
+/// The system's own color is a grey, which would read as stopped.
+const STATIC_COLOR: OwnerSlot = 4;
 
 pub(super) fn of(
     source: Source<'_>,
@@ -168,6 +170,7 @@ impl<'a> Reader<'a> {
                 reported.as_ref().filter(|_| unit == Unit::Kubelet && self.diagram.has("versions"));
             Some(Daemon {
                 name: unit.name().into(),
+                is_unit: true,
                 version: version.map_or("", |it| it.at("kubeletVersion").text()).into(),
                 is_running: self.is_on() && service.stopped.is_none() && service.failure.is_none(),
                 is_changed: false,
@@ -177,7 +180,7 @@ impl<'a> Reader<'a> {
         // The OCI runtime is no service: the runtime starts it for each container.
         if let Some(last) = all.last().filter(|_| self.diagram.has("oci")) {
             let name = ctx.info.runtime.chain().last().copied().unwrap_or_default().into();
-            all.push(Daemon { name, ..last.clone() });
+            all.push(Daemon { name, is_unit: false, ..last.clone() });
         }
         all
     }
@@ -347,7 +350,7 @@ fn local_pod(key: &str, mark: PodMark) -> LocalPod {
 
 /// Returns the mark of a static pod. Those of the control plane lose their common prefix.
 fn system_mark(name: &str, look: PodDisplayState) -> PodMark {
-    PodMark { name: name.trim_start_matches("kube-").into(), slot: SYSTEM_COLOUR, look }
+    PodMark { name: name.trim_start_matches("kube-").into(), slot: STATIC_COLOR, look }
 }
 
 /// Marks what differs from an earlier moment, and adds what is gone since.

@@ -201,6 +201,8 @@ fn is_reaction(source: Source<'_>, change: &Change<'_>) -> bool {
 /// Counts a component's like requests as one until the user's next, and the user's while they
 /// follow each other.
 fn merged(all: Vec<Found>) -> Vec<Exchange> {
+    const FEW: usize = 7;
+    let has_room = all.len() <= FEW;
     let mut kept: Vec<Found> = Vec::new();
     for new in all {
         // A retry must come after the failure that it follows.
@@ -216,8 +218,8 @@ fn merged(all: Vec<Found>) -> Vec<Exchange> {
         };
         let is_own = is_person(&new.exchange.from);
         let first = if is_own { kept.len().saturating_sub(1) } else { turn };
-        // The user's writes of several objects are separate deeds.
-        let is_deed = is_own && matches!(new.exchange.outcome, Outcome::Stored(_));
+        // The user's writes stay apart, and so do their retries if there are few.
+        let is_deed = is_own && (has_room || matches!(new.exchange.outcome, Outcome::Stored(_)));
         match kept[first..].iter_mut().find(is_like).filter(|_| !is_deed) {
             Some(old) => {
                 old.exchange.count += 1;

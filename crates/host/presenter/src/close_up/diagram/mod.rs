@@ -51,8 +51,8 @@ impl DiagramState {
         match diagram.kind {
             DiagramKind::Timeline => {
                 let writes = self.history.since(session, window.record);
-                let power = index.read(session, timeline::needs);
-                timeline::of(source, diagram, &window, &writes, power)
+                let records = index.read(session, timeline::needs);
+                timeline::of(source, diagram, &window, &writes, records)
                     .map(Inside::Timeline)
                     .map(still)
             }

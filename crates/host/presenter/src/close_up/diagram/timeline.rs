@@ -6,6 +6,7 @@ use orrery_api::types::{Node, Pod, Uid};
 use orrery_api::{Object, Resource, Value};
 use orrery_apiserver::printers;
 use orrery_cluster::{Cluster, Command, Record, Session};
+use orrery_kubelet::{self as kubelet, About, ContainerRecord};
 use orrery_sim::{RecordId, SharedSort, Time};
 use orrery_view::close_up::timeline::{Incident, Life, LifeKind, Requests, Span, Timeline};
 use orrery_view::close_up::{Diagram, is_named};
@@ -19,11 +20,13 @@ use crate::close_up::Source;
 use crate::map::picture::objects_with_prefix;
 use crate::map::pods::{has_generated_name, status};
 use crate::names::id_of;
+use crate::records::Entry;
 
 /// Maximum number of rows, and of the pods that are read for them.
 const LIVES_MAX: usize = 30;
 const PODS_MAX: usize = 500;
 const COMMANDS_MAX: usize = 12;
+const PROBES_MAX: usize = 100;
 
 /// An object's versions, each with the time from which it held. `None` stands for its removal.
 struct Versions {
@@ -32,7 +35,17 @@ struct Versions {
 }
 
 pub(super) fn needs(record: &Record, _: &Session) -> bool {
-    matches!(record, Record::Power(..))
+    matches!(record, Record::Power(..)) || failed_probe(record).is_some()
+}
+
+fn failed_probe(record: &Record) -> Option<&About> {
+    match record {
+        Record::Kubelet(
+            _,
+            kubelet::Record::Container(about, _, ContainerRecord::Probed(_, false)),
+        ) => Some(about),
+        _ => None,
+    }
 }
 
 pub(super) fn of(
@@ -40,7 +53,7 @@ pub(super) fn of(
     diagram: &Diagram,
     window: &Window<'_>,
     writes: &[Change<'_>],
-    power: &[RecordId],
+    records: &[RecordId],
 ) -> Option<Timeline> {
     let millis = |time: Time| time.since(window.time.min(time)).as_millis() as u64;
     let names = diagram.values("pod:");
@@ -51,8 +64,9 @@ pub(super) fn of(
     let (pods, unread) = versions(source, Resource::PODS, writes, &is_wanted, &millis);
     let (nodes, _) = versions(source, Resource::NODES, writes, &|_| true, &millis);
     let mut lives: Vec<Life> = nodes.iter().map(|it| node_life(source, it)).collect();
-    for id in power.iter().filter(|id| **id >= window.record) {
-        let Some(entry) = source.cx.session.timeline().get(*id) else { continue };
+    let records = &records[records.partition_point(|id| *id < window.record)..];
+    let entries = || records.iter().filter_map(|id| source.cx.session.timeline().get(*id));
+    for entry in entries() {
         let Record::Power(host, is_on) = entry.payload else { continue };
         let name = source.cluster().topology().name(host);
         let incident = if is_on { Incident::PowerOn } else { Incident::PowerOff };
@@ -63,7 +77,17 @@ pub(super) fn of(
         |it: &Life| it.spans.iter().all(|span| span.from.is_none() && span.status == "Ready");
     lives.retain(|it| !is_calm(it) || it.ended.is_some() || !it.incidents.is_empty());
     let has_tags = pods.iter().any(|it| image_tag(&it.latest) != image_tag(&pods[0].latest));
-    let of_pods: Vec<Life> = pods.iter().map(|it| pod_life(source, it, has_tags)).collect();
+    let mut of_pods: Vec<Life> = pods.iter().map(|it| pod_life(source, it, has_tags)).collect();
+    let slices = diagram
+        .has("endpoints")
+        .then(|| versions(source, Resource::ENDPOINTSLICES, writes, &|_| true, &millis).0);
+    for (life, pod) in of_pods.iter_mut().zip(&pods).take(LIVES_MAX) {
+        let is_own =
+            |it: &&Entry| failed_probe(&it.payload).is_some_and(|it| it.uid == pod.latest.uid());
+        let probes = entries().filter(|_| diagram.has("probes")).filter(is_own).take(PROBES_MAX);
+        life.incidents.extend(probes.map(|it| (millis(it.time), Incident::ProbeFailed)));
+        life.served = slices.iter().flatten().flat_map(|it| served(it, &pod.latest)).collect();
+    }
     let ready = if of_pods.len() > 1 && unread == 0 { ready_counts(&of_pods) } else { Vec::new() };
     match diagram.has("containers") {
         true => lives.extend(pods.iter().flat_map(|it| container_lives(source, it))),
@@ -126,6 +150,26 @@ fn versions(
     (all, unread)
 }
 
+/// Returns the stretches in which an EndpointSlice has listed a pod as ready.
+fn served(slice: &Versions, pod: &Object) -> Vec<(Option<u64>, Option<u64>)> {
+    let lists = |slice: &Object| {
+        let is_pod = |it: &&Value| it.at("targetRef").at("name").text() == pod.name();
+        let body = slice.body_value();
+        let mut own = body.at("endpoints").items().iter().filter(is_pod);
+        slice.namespace() == pod.namespace()
+            && own.any(|it| it.at("conditions").at("ready").as_bool() == Some(true))
+    };
+    let mut all: Vec<(Option<u64>, Option<u64>)> = Vec::new();
+    for (time, version) in &slice.all {
+        match (all.last_mut().filter(|it| it.1.is_none()), version.as_ref().is_some_and(lists)) {
+            (Some(open), false) => open.1 = *time,
+            (None, true) => all.push((*time, None)),
+            _ => {}
+        }
+    }
+    all
+}
+
 type State = (PodDisplayState, SmolStr, i64);
 
 /// Builds a row from each version's look, status and restart count.
@@ -140,6 +184,7 @@ fn life(source: Source<'_>, versions: &Versions, state: &dyn Fn(&Object) -> Stat
         slot: source.revision_color(&versions.latest).unwrap_or(mark.slot),
         spans: Vec::new(),
         incidents: Vec::new(),
+        served: Vec::new(),
         ended: None,
         disruption: disruption.map(|it| it.reason.clone()).unwrap_or_default(),
     };

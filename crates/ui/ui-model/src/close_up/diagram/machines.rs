@@ -1,7 +1,7 @@
 //! Machines side by side, with their lines to the API server, their pod network and their cloud.
 
+use orrery_i18n::Message;
 use orrery_i18n::close_up::diagram as texts;
-use orrery_i18n::{Message, map};
 use orrery_view::close_up::machines::{CloudAccount, Machine, Machines};
 use orrery_view::geometry::Rect;
 
@@ -23,7 +23,7 @@ pub(in crate::close_up) fn sentence(it: &Machines) -> Message {
 }
 
 pub(in crate::close_up) fn draw(canvas: &mut Canvas<'_>, it: &Machines) {
-    let Canvas { w, h, lang, .. } = *canvas;
+    let Canvas { w, h, .. } = *canvas;
     let mut all: Vec<&Machine> = it.all.iter().collect();
     while all.len() > (w / WIDTH.0) as usize {
         all.remove(all.iter().rposition(|it| !it.is_changed).unwrap_or(all.len() - 1));
@@ -32,6 +32,9 @@ pub(in crate::close_up) fn draw(canvas: &mut Canvas<'_>, it: &Machines) {
     let hidden = it.hidden + it.all.len() - all.len();
     let bottom = h - if hidden > 0 { 18.0 } else { 4.0 };
     let weight = |it: &Machine| 2.0 + room::cells_across(it) as f64;
+    let height = all.iter().map(|it| room::height(it)).fold(0.0, f64::max);
+    canvas.content =
+        Some((all.iter().map(|it| weight(it) * 62.0).sum(), top + height + h - bottom));
     let spare = w - 8.0 - GAP * (all.len() - 1) as f64;
     let unit = spare / all.iter().map(|it| weight(it)).sum::<f64>();
     let is_even = all.iter().any(|it| weight(it) * unit < WIDTH.0);
@@ -57,19 +60,21 @@ pub(in crate::close_up) fn draw(canvas: &mut Canvas<'_>, it: &Machines) {
     }
     match &it.cloud {
         Some(cloud) => draw_cloud(canvas, cloud, &rooms),
-        None => lines(canvas, &rooms, it.has_apiserver, map::API_SERVER[lang]),
+        None => lines(canvas, &rooms, it.has_apiserver),
     }
     note_hidden(canvas, hidden);
 }
 
 /// Draws the line of each kubelet that has joined to the API server.
-fn lines(canvas: &mut Canvas<'_>, rooms: &[(&Machine, Rect)], has_server: bool, server: &str) {
+fn lines(canvas: &mut Canvas<'_>, rooms: &[(&Machine, Rect)], has_server: bool) {
+    let is_any = rooms.iter().any(|(it, _)| it.is_connected == Some(true));
     let words = match has_server {
-        true => server.to_owned(),
-        false => format!("{server}: {}", texts::STOPPED[canvas.lang]),
+        _ if is_any => texts::TO_API_SERVER[canvas.lang],
+        true => texts::NOT_TO_API_SERVER[canvas.lang],
+        false => texts::NO_API_SERVER[canvas.lang],
     };
     let Some((_, first)) = rooms.first() else { return };
-    let hub = at(room::kubelet(*first).x + 40.0 + width_of(&words) / 2.0, 12.0);
+    let hub = at(room::kubelet(*first).x + 40.0 + width_of(words) / 2.0, 12.0);
     for (machine, bounds) in rooms.iter().rev() {
         let Some(is_connected) = machine.is_connected else { continue };
         let kubelet = room::kubelet(*bounds);
@@ -83,7 +88,7 @@ fn lines(canvas: &mut Canvas<'_>, rooms: &[(&Machine, Rect)], has_server: bool, 
             verdict(&mut canvas.front, false, at(kubelet.x, hub.y + 9.0));
         }
     }
-    pill(&mut canvas.front, if has_server { "now tinted" } else { "bad" }, hub, &words);
+    pill(&mut canvas.front, if is_any { "now tinted" } else { "bad" }, hub, words);
 }
 
 fn draw_cloud(canvas: &mut Canvas<'_>, cloud: &CloudAccount, rooms: &[(&Machine, Rect)]) {

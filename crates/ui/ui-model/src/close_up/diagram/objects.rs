@@ -4,7 +4,9 @@ use orrery_i18n::close_up::diagram as texts;
 use orrery_i18n::story::kind_name;
 use orrery_i18n::{Lang, Message};
 use orrery_view::close_up::Presence;
-use orrery_view::close_up::objects::{Edge, Fact, NO_RULE, ObjectGraph, Relation, Vertex};
+use orrery_view::close_up::objects::{
+    Edge, FACTS_MAX, Fact, NO_RULE, ObjectGraph, Relation, Vertex,
+};
 use orrery_view::geometry::{Point, Rect};
 use orrery_view::map::route::Lane;
 use orrery_view::masters::PodMark;
@@ -78,11 +80,16 @@ struct Layout {
 }
 
 impl Layout {
-    fn new(it: &ObjectGraph, canvas: &Canvas<'_>) -> Self {
+    fn new(it: &ObjectGraph, canvas: &mut Canvas<'_>) -> Self {
         let is_down = canvas.is_narrow;
         let all = layers(it.vertices.len(), &it.edges, 3);
         let mut layout = Self { boxes: Vec::new(), is_down };
         let count = all.len() as f64;
+        let height = |layer: &Vec<Slot>| {
+            layer.iter().map(|slot| slot_height(it, *slot, FACTS_MAX) + SPACE).sum()
+        };
+        canvas.content =
+            Some((count * 290.0 - 70.0, all.iter().map(height).fold(0.0, f64::max) + 20.0));
         let bounds = Rect::new(6.0, 10.0, canvas.w - 12.0, canvas.h - 16.0);
         for (rank, layer) in all.iter().enumerate() {
             let rank = rank as f64;
@@ -107,10 +114,7 @@ impl Layout {
 
     /// Leaves out figures and facts until the column has room.
     fn add_column(&mut self, it: &ObjectGraph, slots: &[Slot], bounds: Rect) {
-        let height = |slot: &Slot, facts: usize| match slot {
-            Slot::Vertex(at) => figure_height(&it.vertices[*at], facts),
-            Slot::Passage(_) => PASSAGE,
-        };
+        let height = |slot: &Slot, facts: usize| slot_height(it, *slot, facts);
         let spare = |slots: &[Slot], facts: usize| {
             bounds.h + SPACE - slots.iter().map(|it| height(it, facts) + SPACE).sum::<f64>()
         };
@@ -119,7 +123,7 @@ impl Layout {
             slots.remove(least_needed(it, &slots));
         }
         let slots = &slots;
-        let facts = (0..=4).rfind(|facts| spare(slots, *facts) >= 0.0).unwrap_or(0);
+        let facts = (0..=FACTS_MAX).rfind(|facts| spare(slots, *facts) >= 0.0).unwrap_or(0);
         let margin = spare(slots, facts) / (slots.len() + 1) as f64;
         let mut y = bounds.y + margin;
         for slot in slots {
@@ -181,6 +185,13 @@ fn least_needed(it: &ObjectGraph, slots: &[Slot]) -> usize {
         Slot::Passage(at) => it.edges[*at].presence == Presence::Gone,
     };
     slots.iter().rposition(is_gone).unwrap_or(slots.len() - 1)
+}
+
+fn slot_height(it: &ObjectGraph, slot: Slot, facts: usize) -> f64 {
+    match slot {
+        Slot::Vertex(at) => figure_height(&it.vertices[at], facts),
+        Slot::Passage(_) => PASSAGE,
+    }
 }
 
 fn figure_height(vertex: &Vertex, facts: usize) -> f64 {

@@ -19,13 +19,33 @@ use crate::drawing::svg::{Svg, fitted, width_of};
 /// The least and the greatest width of a pod's cell, and its height.
 const CELL: (f64, f64) = (62.0, 104.0);
 const CELL_HEIGHT: f64 = 54.0;
-const SERVICES_HEIGHT: f64 = 66.0;
+const SERVICES_HEIGHT: f64 = 70.0;
 
 /// Returns how many cells a machine would like side by side.
 pub(super) fn cells_across(machine: &Machine) -> usize {
     let statics = machine.pods.iter().filter(|it| it.has_manifest.is_some()).count();
     let others = machine.pods.len() - statics + machine.containers.len();
     statics.max(others).clamp(2, 4)
+}
+
+/// Returns the height that is enough for a machine whose cells stand as it would like.
+pub(super) fn height(machine: &Machine) -> f64 {
+    let statics = machine.pods.iter().filter(|it| it.has_manifest.is_some()).count();
+    let others = machine.pods.len() - statics + machine.containers.len();
+    let rows = |count: usize| CELL_HEIGHT * count.div_ceil(cells_across(machine)) as f64;
+    let frame = if statics > 0 { 28.0 } else { 0.0 };
+    let settings = 25.0 * machine.settings.len().div_ceil(2) as f64;
+    let files = machine.directory.as_ref().map_or(0.0, |it| 48.0 + 18.0 * it.1.len() as f64);
+    let bridge = if machine.network.is_some() { 30.0 } else { 0.0 };
+    SERVICES_HEIGHT
+        + frame
+        + rows(statics)
+        + settings
+        + files
+        + rows(others)
+        + bridge
+        + CHASSIS
+        + 6.0
 }
 
 pub(super) fn kubelet(bounds: Rect) -> Point {
@@ -102,6 +122,15 @@ fn foot(svg: &mut Svg, machine: &Machine, bounds: Rect, lang: Lang) {
 fn services(svg: &mut Svg, machine: &Machine, bounds: Rect, lang: Lang) {
     let first = kubelet(bounds);
     let pitch = ((bounds.w - 86.0) / (machine.services.len().max(2) - 1) as f64).min(120.0);
+    let end = first.x + pitch * (machine.services.len().max(1) - 1) as f64 + 46.0;
+    if end + 70.0 <= bounds.right() && machine.services.iter().all(|it| it.is_unit) {
+        svg.rect(
+            "ghost faint",
+            Rect::new(bounds.x + 14.0, bounds.y + 3.0, end + 50.0 - bounds.x, 66.0),
+            8.0,
+        );
+        svg.right("", end + 58.0, bounds.y + 14.0, "systemd");
+    }
     for (index, service) in machine.services.iter().enumerate() {
         let Point { x, y } = at(first.x + pitch * index as f64, first.y);
         if index > 0 {

@@ -79,18 +79,23 @@ pub(in crate::close_up) fn draw(canvas: &mut Canvas<'_>, it: &Sequence, since: O
     // A result stands beyond the lifeline at which its request arrives.
     let margin = |party: Option<&&Party>| {
         let arrivals = exchanges.iter().filter(|it| Some(&&it.to) == party);
-        let widths = arrivals.map(|it| result_width(it, lang, is_narrow) + 14.0);
+        let event =
+            |it: &Exchange| if it.is_reaction { width_of(texts::WATCH_EVENT[lang]) } else { 0.0 };
+        let widths = arrivals.map(|it| result_width(it, lang, is_narrow).max(event(it)) + 14.0);
         widths.fold(if is_narrow { 34.0 } else { 64.0 }, f64::max)
     };
     let [left, right] = [parties.first(), parties.last()].map(margin);
     let gaps = (parties.len() - 1).max(1) as f64;
+    let longest = exchanges.iter().map(|it| width_of(&it.request)).fold(0.0, f64::max);
+    canvas.content =
+        Some((left + right + gaps * (longest * 0.8).max(130.0), HEAD + 8.0 + rows * 27.0));
     let gap = ((w - left - right) / gaps).min(LANE.1);
     let start = left + (w - left - right - gap * gaps) / 2.0;
     let x = |party: &Party| {
         start + gap * parties.iter().position(|it| *it == party).unwrap_or(0) as f64
     };
     for party in &parties {
-        let life = lane(&[(x(party), HEAD), (x(party), HEAD + row * rows + 4.0)]);
+        let life = lane(&[(x(party), HEAD), (x(party), h - 2.0)]);
         canvas.back.path("wire faint", &life.path());
         head(
             &mut canvas.back,

@@ -6,8 +6,9 @@ use orrery_i18n::close_up::diagram as texts;
 use orrery_i18n::{Lang, Message};
 use orrery_view::close_up::timeline::{Incident, Life, LifeKind, Requests, Span, Timeline};
 use orrery_view::format;
-use orrery_view::geometry::Rect;
+use orrery_view::geometry::{Point, Rect};
 use orrery_view::masters::PodMark;
+use orrery_view::masters::layout::disc;
 use orrery_view::order::sort_by_key;
 use orrery_view::pod::PodDisplayState;
 
@@ -61,7 +62,10 @@ pub(in crate::close_up) fn draw(canvas: &mut Canvas<'_>, it: &Timeline) {
     let commands = if it.commands.is_empty() { 4.0 } else { 26.0 };
     let counts = if it.ready.len() > 1 { 48.0 } else { 0.0 };
     let requests = if it.requests.is_empty() { 0.0 } else { 24.0 };
-    let room = h - commands - counts - requests - AXIS;
+    let has_legend =
+        has(it, Incident::Restart) || has(it, Incident::ProbeFailed) || has_endpoints(it);
+    let room = h - commands - counts - requests - AXIS - if has_legend { 18.0 } else { 0.0 };
+    canvas.content = Some((700.0, h - room + 26.0 * it.lives.len() as f64));
     let count = it.lives.len().min((room / ROW.0) as usize);
     let row = (room / count as f64).min(ROW.1);
     let top = (room - row * count as f64) / 2.0;
@@ -81,13 +85,40 @@ pub(in crate::close_up) fn draw(canvas: &mut Canvas<'_>, it: &Timeline) {
     if requests > 0.0 {
         request_strip(svg, it, &chart, bottom - 11.0);
     }
-    let hidden = it.hidden + it.lives.len() - count;
-    let mut incidents = it.lives.iter().flat_map(|it| &it.incidents);
-    if hidden == 0 && incidents.any(|it| it.1 == Incident::Restart) {
-        sign(svg, "vote", AGAIN, at(14.0, bottom + 14.0));
-        svg.left("vote", 28.0, bottom + 14.0, texts::RESTART[lang]);
+    legend(svg, it, at(left, bottom + AXIS + 8.0), lang);
+    note_hidden(canvas, it.hidden + it.lives.len() - count);
+}
+
+fn has(it: &Timeline, incident: Incident) -> bool {
+    it.lives.iter().flat_map(|it| &it.incidents).any(|it| it.1 == incident)
+}
+
+fn has_endpoints(it: &Timeline) -> bool {
+    it.lives.iter().any(|it| !it.served.is_empty())
+}
+
+fn probe(svg: &mut Svg, center: Point) {
+    svg.oval("sign bad", disc(center, 4.5));
+}
+
+/// Names the marks that the bars have.
+fn legend(svg: &mut Svg, it: &Timeline, start: Point, lang: Lang) {
+    let mut next = at(14.0_f64.max(start.x - 80.0), start.y);
+    let mut add = |svg: &mut Svg, words: &str, mark: &dyn Fn(&mut Svg, Point)| {
+        mark(svg, next);
+        svg.left("soft", next.x + 12.0, next.y, words);
+        next.x += width_of(words) + 30.0;
+    };
+    if has(it, Incident::Restart) {
+        add(svg, texts::RESTART[lang], &|svg, center| sign(svg, "vote", AGAIN, center));
     }
-    note_hidden(canvas, hidden);
+    if has(it, Incident::ProbeFailed) {
+        add(svg, texts::PROBE_FAILED[lang], &probe);
+    }
+    if has_endpoints(it) {
+        let bar = |center: Point| Rect::new(center.x - 8.0, center.y - 2.0, 16.0, 4.0);
+        add(svg, texts::ENDPOINT[lang], &|svg, center| svg.rect("solid now", bar(center), 2.0));
+    }
 }
 
 fn instants(it: &Timeline) -> Vec<u64> {
@@ -214,11 +245,12 @@ fn look<'a>(span: &'a Span, kind: LifeKind, lang: Lang) -> (&'static str, &'stat
 }
 
 fn bars(svg: &mut Svg, life: &Life, chart: &Chart, row: Rect) {
-    let height = (row.h - 3.0).min(20.0);
+    let height = (row.h - if life.served.is_empty() { 3.0 } else { 5.0 }).min(20.0);
     let y = row.centre().y;
     let end = life.ended.map_or(chart.right, |it| chart.scale.x(it));
     let ends = life.spans.iter().skip(1).map(|it| chart.x(it.from)).chain([end]);
-    let marks: Vec<f64> = life.incidents.iter().map(|(time, _)| chart.scale.x(*time)).collect();
+    let signs = life.incidents.iter().filter(|it| it.1 != Incident::ProbeFailed);
+    let marks: Vec<f64> = signs.map(|(time, _)| chart.scale.x(*time)).collect();
     for (span, right) in life.spans.iter().zip(ends) {
         let left = chart.x(span.from);
         let (bar, ink, words) = look(span, life.kind, chart.lang);
@@ -230,8 +262,18 @@ fn bars(svg: &mut Svg, life: &Life, chart: &Chart, row: Rect) {
             svg.centered(ink, (start + right) / 2.0, y, words);
         }
     }
-    for ((_, incident), x) in life.incidents.iter().zip(marks) {
+    for (from, to) in &life.served {
+        let [left, right] = [chart.x(*from), to.map_or(end, |it| chart.scale.x(it))];
+        svg.rect(
+            "solid now",
+            Rect::new(left, y + height / 2.0 - 1.0, (right - left).max(0.0), 4.0),
+            2.0,
+        );
+    }
+    for (time, incident) in &life.incidents {
+        let x = chart.scale.x(*time);
         match incident {
+            Incident::ProbeFailed => probe(svg, at(x, y - height / 2.0 + 1.0)),
             Incident::Restart => sign(svg, "vote", AGAIN, at(x, y)),
             Incident::PowerOff => sign(svg, "bad", POWER, at(x, y)),
             Incident::PowerOn => sign(svg, "ok", POWER, at(x, y)),

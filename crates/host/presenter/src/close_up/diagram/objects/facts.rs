@@ -7,15 +7,13 @@ use orrery_api::{Object, Quantity, Value};
 use orrery_apiserver::printers;
 use orrery_cluster::Cluster;
 use orrery_view::close_up::Diagram;
-use orrery_view::close_up::objects::{Fact, NO_RULE};
+use orrery_view::close_up::objects::{FACTS_MAX, Fact, NO_RULE};
 use orrery_view::pod::PodDisplayState;
 use smol_str::SmolStr;
 
 use crate::close_up::diagram::changes::scalar_text;
 use crate::map::pods::status;
 
-/// Maximum number of facts of one object.
-const FACTS_MAX: usize = 4;
 /// For each kind, the columns of `kubectl get -o wide` that it shows, and its further fields.
 const SHOWN: [(&str, &str, &str); 17] = [
     ("Deployment", "Ready", ""),
@@ -72,6 +70,7 @@ pub(super) fn of(object: &Object, cluster: &Cluster, diagram: &Diagram) -> Vec<F
         },
         "Role" | "ClusterRole" => body.at("rules").items().iter().for_each(|rule| {
             facts.add(&scalar_text(rule.at("resources")), &scalar_text(rule.at("verbs")));
+            facts.add("resourceNames", &scalar_text(rule.at("resourceNames")));
         }),
         "ResourceQuota" => facts.of_quota(body.at("status")),
         "NetworkPolicy" => facts.of_policy(spec),
