@@ -5,7 +5,7 @@
 
 use std::time::Duration;
 
-use super::{LessonReport, SOLUTION_MAX, outcome};
+use super::{LessonReport, SOLUTION_MAX, is_solved};
 use crate::task::{Attempt, CHECKS_MAX, Change, Task, Typed, changes};
 use crate::{Action, ScriptRunner, addons};
 
@@ -74,7 +74,7 @@ impl Solved<'_> {
     fn is_solved_by(&self, task: &Task, actions: Vec<Action>, limit: Duration) -> bool {
         let mut runner = self.start.clone();
         actions.into_iter().for_each(|action| _ = runner.play(&addons::step(action)));
-        outcome(runner, task, limit).is_ok()
+        is_solved(runner, task, limit)
     }
 }
 

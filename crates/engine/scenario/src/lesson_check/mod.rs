@@ -207,8 +207,8 @@ fn check_answer(step: &LessonStep, answer: &str, report: &mut LessonReport) {
 fn check_task(solved: &Solved<'_>, report: &mut LessonReport) {
     let Solved { line, start, watch, .. } = *solved;
     let Some(task) = start.task() else { return };
-    let mut now = Evaluation::start(task, start.session(), true);
-    while now.go_on(u64::MAX).is_none() {}
+    // The fields are read at once, and no command needs to run.
+    let now = Evaluation::start(task, start.session(), false);
     for (check, result) in task.checks.iter().zip(now.results()).filter(|(it, _)| it.is_kept) {
         // A command may be kept that cannot succeed until the fault is fixed; a field must exist.
         let is_field = !check.source.starts_with("keep $");
@@ -216,7 +216,7 @@ fn check_task(solved: &Solved<'_>, report: &mut LessonReport) {
             report.fail(check.line, format!("there is nothing to keep: {}", result.reading));
         }
     }
-    if outcome(start.clone(), task, watch).is_ok() {
+    if is_solved(start.clone(), task, watch) {
         report.fail(line, "the task is solved without doing anything".into());
     }
     for Attempt { line, solves, actions, .. } in &task.attempts {
@@ -227,6 +227,9 @@ fn check_task(solved: &Solved<'_>, report: &mut LessonReport) {
         if let Some(error) = output.lines().find(is_mistake).filter(|_| !solves) {
             report.fail(*line, format!("this wrong attempt is mistyped: {error}"));
             continue;
+        }
+        if !solves {
+            runner.want_only_verdict();
         }
         match outcome(runner, task, if *solves { SOLUTION_MAX } else { watch }) {
             Ok(()) if !solves => {
@@ -246,6 +249,11 @@ fn check_task(solved: &Solved<'_>, report: &mut LessonReport) {
         report.accepted += 1;
         solved.check_attempts_exist(task, report);
     }
+}
+
+fn is_solved(mut runner: ScriptRunner, task: &Task, limit: Duration) -> bool {
+    runner.want_only_verdict();
+    outcome(runner, task, limit).is_ok()
 }
 
 /// Waits for at most `limit` until a task is solved, or returns why it is not.

@@ -1,6 +1,6 @@
 //! Tries each task's solution with one of its values changed, to find what its checks miss.
 
-use super::{WRONG_MARGIN, outcome};
+use super::{WRONG_MARGIN, is_solved};
 use crate::task::{CHECKS_MAX, chosen_values};
 use crate::{Action, Script, ScriptError, ScriptRunner, addons};
 use orrery_bundle::picture::find_words;
@@ -54,7 +54,7 @@ fn vary(start: &ScriptRunner, solved: &ScriptRunner, solution: &[Action]) -> Vec
         tried += 1;
         let mut runner = start.clone();
         varied.into_iter().for_each(|action| _ = runner.play(&addons::step(action)));
-        if outcome(runner, task, limit).is_ok() {
+        if is_solved(runner, task, limit) {
             messages.push(format!(
                 "the task is also solved with {other:?} in place of {value:?}; \
                  add a goal if that value matters"

@@ -29,6 +29,8 @@ pub(super) struct Exercise {
     evaluation: Option<Box<Evaluation>>,
     /// What the last evaluation of the awaited task found.
     pub(super) results: Vec<Option<CheckResult>>,
+    /// Whether only the verdict is wanted, and not each check that fails.
+    wants_only_verdict: bool,
     /// The pause before the next evaluation.
     retry: Duration,
     probe: Option<Box<Probe>>,
@@ -126,6 +128,11 @@ impl ScriptRunner {
         self.state = RunState::AwaitingTask(now + limit, now);
     }
 
+    /// Lets every evaluation of this lesson step end at the first check that fails.
+    pub(crate) const fn want_only_verdict(&mut self) {
+        self.exercise.wants_only_verdict = true;
+    }
+
     /// Advances time to `poll` and evaluates the awaited task there.
     pub(super) fn wait_for_task(&mut self, until: Time, poll: Time, events_max: u64) {
         if !self.advance_to(poll, events_max) {
@@ -139,6 +146,7 @@ impl ScriptRunner {
             evaluation,
             results,
             retry,
+            wants_only_verdict,
             ..
         } = &mut self.exercise
         else {
@@ -152,7 +160,8 @@ impl ScriptRunner {
         {
             return self.state = RunState::AwaitingTask(until, until.min(poll + POLL_INTERVAL));
         }
-        let start = || Box::new(Evaluation::start(task, &self.session, is_last).knowing(known));
+        let is_thorough = is_last && !*wants_only_verdict;
+        let start = || Box::new(Evaluation::start(task, &self.session, is_thorough).knowing(known));
         let running = evaluation.get_or_insert_with(start);
         let Some(is_solved) = running.go_on(events_max) else { return };
         if is_solved || is_last {

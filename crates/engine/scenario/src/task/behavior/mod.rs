@@ -92,11 +92,7 @@ fn in_new_pod(namespace: &str, labels: &str, command: &str) -> String {
 
 /// Returns a text as one word of a command line.
 fn word(text: &str) -> String {
-    let is_plain = |c: char| c.is_ascii_alphanumeric() || "-_./:@".contains(c);
-    match !text.is_empty() && text.chars().all(is_plain) {
-        true => text.to_owned(),
-        false => format!("'{}'", text.replace('\'', r"'\''").replace('\n', " ")),
-    }
+    orrery_cluster::shell_word(&text.replace('\n', " "))
 }
 
 /// Joins words as in `a, b or c`.
