@@ -25,7 +25,7 @@ pub fn question(cx: PlayerContext, state: PlayerState) -> Option<AnyView> {
         perform(cx, state, action.clone());
     };
     let view = view! {
-        <div class="player__question" role="alert">
+        <div class="player__confirm" role="alert">
             <p>{words}</p>
             {button(chrome::CANCEL[lang], false, move || state.question.set(None))}
             {button(texts::GO_ON[lang], false, go_on)}
