@@ -49,8 +49,8 @@ crate::texts! {
         "`{name}`의 `{field}`에 설정한 값은 `{own}`입니다. 목표 값은 `{wanted}`입니다.";
     has_fault(kind: &str, name: &str, cause: &str) = "Your {kind} `{name}` has a problem. {cause}",
         "{kind} `{name}`에 문제가 있습니다. {cause}";
-    is_rolling_out(name: &str) = "The Deployment `{name}` still has old pods. Watch its rollout.",
-        "디플로이먼트 `{name}`에 이전 파드가 아직 남아 있습니다. 롤아웃을 지켜보세요.";
+    is_rolling_out(name: &str) = "The Deployment `{name}` still has old pods, so this result may change.",
+        "디플로이먼트 `{name}`에 이전 파드가 아직 남아 있어 이 결과는 바뀔 수 있습니다.";
     set_in_vain(field: &str, kind: &str, name: &str, value: &str) =
         "You set `{field}` of the {kind} `{name}` to `{value}`. This check fails.",
         "{kind} `{name}`의 `{field}`에 설정한 값은 `{value}`입니다. 이 검사는 통과하지 못했습니다.";

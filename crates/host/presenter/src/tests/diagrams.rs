@@ -168,6 +168,15 @@ fn calls_have_each_name_of_the_search_list_and_the_policy_that_blocks() {
 }
 
 #[test]
+fn a_call_to_an_ingress_controller_names_the_host_that_has_no_rule() {
+    let mut page = Page::opened("example=ingress-rules");
+    page.send(Intent::Player(PlayerAction::Leave));
+    page.run_for("curl -s http://blog.example:30080", 2);
+    let refused = (Party::You, "Host: blog.example".into(), Outcome::Refused("404".into()));
+    assert_eq!(exchanges(&mut page, "calls"), [refused]);
+}
+
+#[test]
 fn a_service_selects_the_pods_that_are_its_endpoints() {
     let mut page = Page::after_script(KUBEADM);
     page.run_for(&format!("{WEB}; kubectl expose deployment web --port=80"), 20);
@@ -194,7 +203,7 @@ fn an_object_that_is_only_named_is_missing_unless_a_challenge_hides_it() {
     let it = graph(&mut page, "objects/rolebinding,role");
     assert!(vertex(&it, "Role").is_missing && !vertex(&it, "User").is_missing);
     let says = sentence(page.component.as_ref().unwrap(), Lang::En);
-    assert_eq!(says, "`RoleBinding reads` names `Role reader`, which does not exist.");
+    assert_eq!(says, "`RoleBinding reads` names `Role default/reader`, which does not exist.");
     let mut page = Page::opened("example=claim-pending");
     let it = graph(&mut page, "objects/persistentvolumeclaim,storageclass");
     assert!(it.vertices.iter().all(|it| !it.is_missing), "{it:?}");

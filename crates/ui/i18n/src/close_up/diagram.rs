@@ -49,6 +49,8 @@ crate::texts! {
         "화살표는 오브젝트가 소유하거나 선택하거나 참조하는 대상을 가리킵니다.";
     OF_CHANGED_OBJECTS = "An arrow leads from an object to one that it owns, selects or names. Blue is new or changed, and what is struck out is gone.",
         "화살표는 오브젝트가 소유하거나 선택하거나 참조하는 대상을 가리킵니다. 파란색은 새로 생기거나 바뀐 것, 취소선은 없어진 것입니다.";
+    OF_LONE_OBJECTS = "Each figure is an object as etcd has it. What is struck out is gone.",
+        "각 도형은 etcd에 저장된 오브젝트입니다. 취소선은 없어진 것입니다.";
     names_missing(from: &str, to: &str) = "`{from}` names `{to}`, which does not exist.",
         "`{from}`에서 참조하는 `{to}` 오브젝트가 없습니다.";
     is_refused(route: &str, gateway: &str, reason: &str) =
@@ -56,6 +58,7 @@ crate::texts! {
         "`{route}`에서 `{gateway}` 오브젝트를 참조하지만 허용되지 않았습니다: `{reason}`";
     NO_RULE = "allows nothing", "허용 규칙 없음";
     OWNS = "owns", "소유";
+    through(kind: &str) = "via {kind}", "{kind} 경유";
     NEW = "new", "신규";
     DELETED = "deleted", "삭제됨";
     MISSING = "not found", "없음";

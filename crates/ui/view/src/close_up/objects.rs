@@ -52,7 +52,7 @@ pub struct Edge {
     pub from: usize,
     pub to: usize,
     pub relation: Relation,
-    /// The selector, the path or the field; for a refusal, its reason.
+    /// The selector, the path, the field, the kind of an owner in between, or a refusal's reason.
     pub label: SmolStr,
     pub presence: Presence,
 }

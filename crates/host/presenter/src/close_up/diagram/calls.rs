@@ -1,9 +1,10 @@
 //! The DNS queries and the connections of pods and of the terminal.
 
+use orrery_addons::{RecordKind, RoutingVerdict};
 use orrery_api::{Key, Object, Resource};
-use orrery_cluster::{CallError, DnsQuery, Hop};
+use orrery_cluster::{CallError, DnsQuery, Hop, Record, Session};
 use orrery_network_policy::{Refusal, Way};
-use orrery_sim::SharedSort;
+use orrery_sim::{RecordId, SharedSort};
 use orrery_view::close_up::Diagram;
 use orrery_view::close_up::sequence::{Exchange, Outcome, Party};
 use orrery_view::masters::PodMark;
@@ -15,7 +16,7 @@ use smol_str::{SmolStr, ToSmolStr, format_smolstr};
 use super::timeline::short_name;
 use super::window::Window;
 use crate::close_up::Source;
-use crate::lookup::all_served;
+use crate::map::picture::objects_with_prefix;
 use crate::network::calls::{Call, Calls};
 
 pub(super) fn of(
@@ -23,6 +24,7 @@ pub(super) fn of(
     diagram: &Diagram,
     window: &Window<'_>,
     calls: &Calls,
+    verdicts: &[RecordId],
 ) -> Vec<Exchange> {
     let cluster = source.cluster();
     let has_queries = diagram.has("dns");
@@ -31,7 +33,7 @@ pub(super) fn of(
     let mut all: Vec<Exchange> =
         queries.filter(|it| is_users(&it.client)).map(|it| query(source, it)).collect();
     let own = calls.all().filter(|(id, _)| *id >= window.record).map(|(_, call)| call);
-    let connections = own.filter_map(|it| connection(source, it));
+    let connections = own.filter_map(|it| connection(source, it, verdicts));
     // The queries say more of a failed lookup, unless a policy has stopped them.
     let is_told = |it: &Exchange| {
         has_queries && it.to == Party::Dns && !matches!(it.outcome, Outcome::Blocked { .. })
@@ -46,7 +48,7 @@ pub(super) fn of(
     all.shared_sort_by_key(|it| it.record);
     let mut kept: Vec<Exchange> = Vec::new();
     for new in all {
-        // Two commands may ask for different paths, which no hop names.
+        // Two commands may ask a pod for different paths, which no hop names.
         let timeline = source.cx.session.timeline();
         let mut starts = window.commands.iter().rev().map(|it| timeline.first_at(it.at.position).0);
         let command = starts.find(|it| *it <= new.record).unwrap_or(0);
@@ -80,18 +82,47 @@ fn query(source: Source<'_>, query: &DnsQuery) -> Exchange {
 /// Returns a pod as a party. A hop names no namespace, so that may be empty.
 fn pod(source: Source<'_>, key: &Key) -> Party {
     let is_meant =
-        |it: &&Object| it.name() == key.name() && ["", it.namespace()].contains(&key.namespace());
-    let Some(object) = all_served(source.cluster(), Resource::PODS).find(is_meant) else {
+        |it: &Object| it.name() == key.name() && ["", it.namespace()].contains(&key.namespace());
+    let Some(object) =
+        objects_with_prefix(source.cx.pictures.keys(), Resource::PODS, "").find(is_meant)
+    else {
         let (slot, look) = (SYSTEM_COLOUR, PodDisplayState::Unknown);
         return Party::Pod(PodMark { name: key.name().into(), slot, look }, SmolStr::default());
     };
     Party::Pod(
-        PodMark { name: short_name(source, object), ..source.mark(object) },
+        PodMark { name: short_name(source, &object), ..source.mark(&object) },
         object.namespace().into(),
     )
 }
 
-fn connection(source: Source<'_>, call: &Call) -> Option<Exchange> {
+pub(super) fn needs(record: &Record, _: &Session) -> bool {
+    matches!(record, Record::Addon(_, it) if matches!(it.kind, RecordKind::Served(_)))
+}
+
+/// Returns what an Ingress controller or a Gateway has made of a request between two records.
+fn routing(
+    source: Source<'_>,
+    verdicts: &[RecordId],
+    pod: &str,
+    [first, last]: [RecordId; 2],
+) -> Option<String> {
+    let later = verdicts[verdicts.partition_point(|id| *id < first)..].iter();
+    later.take_while(|id| **id <= last).find_map(|id| {
+        let Record::Addon(_, record) = &source.cx.session.timeline().get(*id)?.payload else {
+            return None;
+        };
+        let RecordKind::Served(verdict) = &record.kind else { return None };
+        let words = match verdict {
+            RoutingVerdict::Routed(rule, _, to) => format!("{} → {rule}", &to[to.find('/')?..]),
+            RoutingVerdict::NoHost(_, host) if !host.is_empty() => format!("Host: {host}"),
+            RoutingVerdict::NoPath(_, host, path) => format!("{host}{path}"),
+            _ => return None,
+        };
+        (record.pod.name() == pod).then_some(words)
+    })
+}
+
+fn connection(source: Source<'_>, call: &Call, verdicts: &[RecordId]) -> Option<Exchange> {
     let cluster = source.cluster();
     let hops = &call.hops[..call.hops.partition_point(|it| it.record < cluster.next_record())];
     let last = hops.last()?;
@@ -126,6 +157,9 @@ fn connection(source: Source<'_>, call: &Call) -> Option<Exchange> {
     if let Some((_, port)) = reached.filter(|it| dialed.is_some_and(|own| own.port() != it.1)) {
         request = format!("{request} → :{port}");
     }
+    let span = [hops[0].record, last.record];
+    let routed = reached.and_then(|(pod, _)| routing(source, verdicts, pod, span));
+    request = routed.unwrap_or(request);
     let (to, outcome) = match &*last.hop {
         // A protocol other than HTTP has no status.
         Hop::Answered(_, 0) | Hop::Reached(..) => (server?, Outcome::Connected),

@@ -158,10 +158,13 @@ impl<'a> Reader<'a> {
     }
 
     fn services(self, ctx: &MachineContext<'_>) -> Vec<Daemon> {
-        let mut units: Vec<Unit> = Unit::for_runtime(ctx.info.runtime).take(2).collect();
-        // Docker's adapter comes between the kubelet and Docker.
-        units.push(Unit::Kubelet);
-        units.reverse();
+        let mut units: Vec<Unit> = Unit::for_runtime(ctx.info.runtime).collect();
+        // Docker's adapter comes between the kubelet and Docker, and containerd below Docker.
+        if units.len() > 1 {
+            units.swap(0, 1);
+            units.truncate(if self.diagram.has("oci") { 3 } else { 2 });
+        }
+        units.insert(0, Unit::Kubelet);
         let reported =
             self.node().map(|it| it.body_value().at_path(&["status", "nodeInfo"]).clone());
         let daemon = |unit: Unit| {

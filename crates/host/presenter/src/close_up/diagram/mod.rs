@@ -64,7 +64,8 @@ impl DiagramState {
             }
             DiagramKind::Calls => {
                 self.calls.update(session);
-                sequence(diagram, calls::of(source, diagram, &window, &self.calls))
+                let verdicts = index.read(session, calls::needs);
+                sequence(diagram, calls::of(source, diagram, &window, &self.calls, verdicts))
             }
             DiagramKind::Objects => {
                 let start = self.start(source, &window);

@@ -260,6 +260,10 @@ pub(super) fn short_name(source: Source<'_>, pod: &Object) -> SmolStr {
 }
 
 fn container_lives(source: Source<'_>, versions: &Versions) -> Vec<Life> {
+    // The containers of a static pod outlive its mirror, so that says nothing of them.
+    if versions.latest.meta().controller().is_some_and(|it| it.kind == "Node") {
+        return Vec::new();
+    }
     let body = versions.latest.body_value();
     let lists = [("initContainers", LifeKind::InitContainer), ("containers", LifeKind::Container)];
     let of_list = |(list, kind)| body.at("spec").at(list).items().iter().map(move |it| (it, kind));
@@ -330,5 +334,7 @@ fn requests(cluster: &Cluster, start: Time, length: u64) -> Vec<Requests> {
             _ => all.push(Requests { from, to, failed: counts.failed }),
         }
     }
+    // The period in which the diagram begins may hold only earlier requests.
+    all.retain(|it| it.to > period);
     all
 }

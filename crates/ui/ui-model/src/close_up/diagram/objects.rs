@@ -45,7 +45,10 @@ const SYMBOLS: [(&str, &str); 12] = [
 pub(in crate::close_up) fn sentence(it: &ObjectGraph, lang: Lang) -> Message {
     let name = |at: usize| {
         let id = &it.vertices[at].id;
-        format!("{} {}", kind_name(&id.kind, lang), id.name)
+        // An object of that name may well exist in another namespace.
+        let is_placed = it.vertices[at].is_missing && !id.namespace.is_empty();
+        let namespace = if is_placed { format!("{}/", id.namespace) } else { String::new() };
+        format!("{} {namespace}{}", kind_name(&id.kind, lang), id.name)
     };
     for edge in it.edges.iter().filter(|it| it.presence != Presence::Gone) {
         let [from, to] =
@@ -63,6 +66,7 @@ pub(in crate::close_up) fn sentence(it: &ObjectGraph, lang: Lang) -> Message {
         it.presence != Presence::Kept || it.facts.iter().any(|it| it.before.is_some())
     };
     match it.vertices.iter().any(has_changed) {
+        _ if it.edges.is_empty() => texts::OF_LONE_OBJECTS.into(),
         true => texts::OF_CHANGED_OBJECTS.into(),
         false => texts::OF_OBJECTS.into(),
     }
@@ -250,11 +254,20 @@ fn arrow(
     if is_bad {
         verdict(&mut canvas.front, false, middle);
     }
-    let words =
-        if edge.relation == Relation::Owns { texts::OWNS[canvas.lang] } else { &edge.label };
+    let words = match edge.relation {
+        Relation::Owns if edge.label.is_empty() => texts::OWNS[canvas.lang].to_owned(),
+        Relation::Owns => texts::through(kind_name(&edge.label, canvas.lang)).plain(canvas.lang),
+        _ => edge.label.to_string(),
+    };
     let room =
         if canvas.is_narrow || is_bad { 140.0 } else { (way.0[1].x - way.0[0].x).abs() + 4.0 };
-    let words = fitted(words, room);
+    let words = fitted(&words, room);
+    // The sentence has a reason that would cover the figures.
+    let words = if is_bad && !canvas.is_narrow && width_of(&words) > first.length() {
+        String::new()
+    } else {
+        words
+    };
     let center = at(middle.x, middle.y - if is_bad { 17.0 } else { 0.0 });
     let bounds =
         Rect::new(center.x - width_of(&words) / 2.0, center.y - 7.0, width_of(&words), 14.0);
@@ -340,7 +353,7 @@ fn facts(svg: &mut Svg, vertex: &Vertex, bounds: Rect, lang: Lang) {
         let plain = all.iter().rposition(|it| it.before.is_none() && !it.is_bad);
         all.remove(plain.unwrap_or(all.len() - 1));
     }
-    let room = bounds.w - 14.0;
+    let room = (bounds.w - 14.0) * 0.94;
     for (index, fact) in all.into_iter().enumerate() {
         let y = bounds.y + HEAD + FACT * index as f64 + 6.0;
         let ink = match (fact.is_bad, &fact.before) {
@@ -359,7 +372,7 @@ fn facts(svg: &mut Svg, vertex: &Vertex, bounds: Rect, lang: Lang) {
         let new = if fact.value == NO_RULE { texts::NO_RULE[lang] } else { &fact.value };
         let old = fact.before.as_deref().filter(|it| !["", NO_RULE].contains(it));
         let change = old.map(|old| format!("{old} → {new}"));
-        let change = change.filter(|it| width_of(it) + width_of(&fact.name) + 6.0 <= room);
+        let change = change.filter(|it| width_of(it) + width_of(&fact.name) + 12.0 <= room);
         let value = fitted(change.as_deref().unwrap_or(new), room);
         let spare = room - width_of(&value) - 12.0;
         let name = if spare < width_of(&fact.name).min(80.0) {

@@ -121,7 +121,9 @@ fn foot(svg: &mut Svg, machine: &Machine, bounds: Rect, lang: Lang) {
 
 fn services(svg: &mut Svg, machine: &Machine, bounds: Rect, lang: Lang) {
     let first = kubelet(bounds);
-    let pitch = ((bounds.w - 86.0) / (machine.services.len().max(2) - 1) as f64).min(120.0);
+    let gaps = (machine.services.len().max(2) - 1) as f64;
+    // They move together to make room for systemd's frame, as far as their names allow.
+    let pitch = ((bounds.w - 162.0) / gaps).clamp(78.0, 120.0).min((bounds.w - 86.0) / gaps);
     let end = first.x + pitch * (machine.services.len().max(1) - 1) as f64 + 46.0;
     if end + 70.0 <= bounds.right() && machine.services.iter().all(|it| it.is_unit) {
         svg.rect(

@@ -31,7 +31,7 @@ const AXIS: f64 = 24.0;
 
 pub(in crate::close_up) fn sentence(it: &Timeline) -> Message {
     let counts = it.ready.iter().map(|(_, count)| *count);
-    match counts.clone().min().zip(counts.last()) {
+    match counts.clone().min().zip(counts.clone().next_back()) {
         Some((fewest, now)) if fewest < now => texts::of_ready(fewest, now),
         _ => texts::OF_LIVES.into(),
     }
@@ -80,7 +80,9 @@ pub(in crate::close_up) fn draw(canvas: &mut Canvas<'_>, it: &Timeline) {
     for (index, life) in it.lives.iter().take(count).enumerate() {
         let bounds = Rect::new(0.0, rows_top + row * index as f64, left, row);
         label(svg, life, bounds);
-        svg.tinted(life.slot, &mut |svg| bars(svg, life, &chart, bounds));
+        // Containers are told apart by their names, and a warm color would read as a fault.
+        let slot = if life.kind == LifeKind::Pod { life.slot } else { 0 };
+        svg.tinted(slot, &mut |svg| bars(svg, life, &chart, bounds));
     }
     if requests > 0.0 {
         request_strip(svg, it, &chart, bottom - 11.0);
@@ -161,20 +163,25 @@ fn axis(svg: &mut Svg, chart: &Chart, [top, bottom]: [f64; 2]) {
 /// Draws each command as a flag. Those that are close together share one.
 fn flags(svg: &mut Svg, it: &Timeline, chart: &Chart, [top, bottom]: [f64; 2]) {
     const WIDTH_MIN: f64 = 120.0;
-    let mut all: Vec<(f64, String)> = Vec::new();
+    let mut all: Vec<(f64, Vec<&str>)> = Vec::new();
     for (time, line) in &it.commands {
         let x = chart.scale.x(*time);
         svg.path("wire now", &lane(&[(x, top + 18.0), (x, bottom)]).path());
         match all.last_mut() {
-            Some((first, text)) if x < *first + WIDTH_MIN => *text = format!("{text}; {line}"),
-            _ => all.push((x, line.to_string())),
+            Some((first, lines)) if x < *first + WIDTH_MIN => lines.push(line),
+            _ => all.push((x, vec![line])),
         }
     }
     let mut right = chart.right + 8.0;
-    for (x, text) in all.into_iter().rev() {
+    for (x, lines) in all.into_iter().rev() {
         // A late flag flies to the left.
-        let x = x.min(right - WIDTH_MIN.min(width_of(&text) + 16.0));
-        let text = fitted(&text, right - x - 16.0);
+        let whole = lines.join("; ");
+        let x = x.min(right - WIDTH_MIN.min(width_of(&whole) + 16.0));
+        let room = right - x - 16.0;
+        // Each command is cut by itself, so that no two seem to be one.
+        let share = room / lines.len() as f64 - if lines.len() > 1 { 14.0 } else { 0.0 };
+        let parts: Vec<String> = lines.iter().map(|it| fitted(it, share)).collect();
+        let text = if width_of(&whole) <= room { whole } else { fitted(&parts.join("; "), room) };
         svg.rect("tag now tinted", Rect::new(x - 1.0, top, width_of(&text) + 12.0, 18.0), 3.0);
         svg.left("now", x + 5.0, top + 9.0, &text);
         right = x;
@@ -225,7 +232,7 @@ fn label(svg: &mut Svg, life: &Life, bounds: Rect) {
 }
 
 /// Returns the looks of a state's bar and of its words, and those words.
-fn look<'a>(span: &'a Span, kind: LifeKind, lang: Lang) -> (&'static str, &'static str, &'a str) {
+fn look(span: &Span, kind: LifeKind, lang: Lang) -> (&'static str, &'static str, &str) {
     use PodDisplayState as State;
     match span.look {
         State::Ready => ("solid owner", "bold inverse", "Ready"),
@@ -304,6 +311,8 @@ fn request_strip(svg: &mut Svg, it: &Timeline, chart: &Chart, y: f64) {
         svg.rect(&format!("solid {tone}"), bounds, 1.0);
         if width_of(&words) + 12.0 <= bounds.w {
             patch(svg, &format!("bold {tone}"), bounds.centre(), &words);
+        } else if *failed > 0 && width_of(&failed.to_string()) + 2.0 <= bounds.w {
+            svg.centered("bold paper", bounds.centre().x, y, &failed.to_string());
         }
     }
 }

@@ -43,8 +43,9 @@ pub(super) fn of(object: &Object, drawn: &[Object], keys: &Keys) -> Vec<Link> {
     for owner in object.meta().owner_references.iter() {
         let direct = owner_id(object, owner);
         // Without its ReplicaSet, a pod hangs from its Deployment.
-        let owner = if is_drawn(&direct) { direct } else { workload(object, keys) };
-        links.add(owner, links.id.clone(), Relation::Owns, "");
+        let owner = if is_drawn(&direct) { direct.clone() } else { workload(object, keys) };
+        let between = if owner == direct { "" } else { &direct.kind };
+        links.add(owner, links.id.clone(), Relation::Owns, between);
     }
     match links.id.kind.clone().as_str() {
         "Pod" => links.of_pod(spec, drawn),
@@ -94,7 +95,7 @@ impl Links {
         let may_dangle = !matches!(relation, Relation::Owns | Relation::Selects);
         let link = Link { from, to, relation, label: label.into(), may_dangle };
         match self.all.iter_mut().find(|it| it.has_ends_of(&link)) {
-            Some(old) if !old.label.contains(label) => {
+            Some(old) if !old.label.split(", ").any(|it| it == label) => {
                 old.label = format!("{}, {label}", old.label).into()
             }
             Some(_) => {}
@@ -155,8 +156,10 @@ impl Links {
         );
         for path in spec.at("rules").items().iter().flat_map(|it| it.at("http").at("paths").items())
         {
-            let name = path.at_path(&["backend", "service", "name"]);
-            self.names("Service", &namespace, name, path.at("path").text());
+            let service = path.at("backend").at("service");
+            let port = service.at("port").at("number").as_int().map(|it| format!(" :{it}"));
+            let label = format!("{}{}", path.at("path").text(), port.unwrap_or_default());
+            self.names("Service", &namespace, service.at("name"), &label);
         }
     }
 

@@ -56,18 +56,19 @@ pub(super) fn of(
             _ => Presence::Kept,
         };
         let mut facts = facts::compared(facts, old.map_or(facts, |(.., facts)| facts));
-        facts.retain(|it| !source.cx.hides_causes || it.is_status);
+        facts.retain(|it| {
+            if it.is_status { presence != Presence::Gone } else { !source.cx.hides_causes }
+        });
         let is_pod = object.resource() == Resource::PODS;
         let pods = Vec::from_iter(is_pod.then(|| pod_mark(source, object)));
         let vertex = Vertex { id: id.clone(), presence, is_missing: false, facts, pods };
         let owner = is_pod.then(|| workload(object, source.cx.pictures.keys()));
         let is_like = |at: &usize| {
             let (other, (ids, others_owner)) = (&graph.vertices[*at], &members[*at]);
-            let has_same_links = [&now, before].iter().all(|it| it.has_same_links(id, &ids[0]));
             owner.is_some()
                 && owner == *others_owner
                 && (other.presence, &other.facts) == (presence, &vertex.facts)
-                && has_same_links
+                && [&now, before].iter().all(|it| it.has_same_links(id, &ids[0]))
         };
         match (0..members.len()).find(is_like) {
             Some(at) => {
@@ -121,8 +122,12 @@ fn add_edges(
         };
         let is_hidden = hides_causes && link.relation == Relation::Refuses;
         let is_drawn = graph.edges.iter().any(|it| (it.from, it.to) == (from, to));
-        if from != to && !is_drawn && !is_hidden {
-            let label = if hides_causes { SmolStr::default() } else { link.label.clone() };
+        // An object that was created again under its name never had the old one's links.
+        let is_of_namesake = presence == Presence::Gone
+            && [from, to].iter().any(|at| graph.vertices[*at].presence == Presence::New);
+        if from != to && !is_drawn && !is_hidden && !is_of_namesake {
+            let is_secret = hides_causes && link.relation != Relation::Owns;
+            let label = if is_secret { SmolStr::default() } else { link.label.clone() };
             graph.edges.push(Edge { from, to, relation: link.relation, label, presence });
         }
     }
