@@ -974,7 +974,7 @@ Object.assign(globalThis, {
         "네트워크 정책으로 네임스페이스를 닫은 다음, 필요한 연결만 하나씩 엽니다.",
       ],
       steps: 6,
-      view: "network",
+      view: "placement",
       map: "1.1.0.4",
     },
     "security-context": {
@@ -1208,7 +1208,7 @@ Object.assign(globalThis, {
         "똑같은 클라이언트 둘이 같은 서비스를 호출하는데 한쪽만 응답을 받습니다.",
       ],
       steps: 1,
-      view: "objects",
+      view: "placement",
       map: "1.1.0.2.2",
     },
     "ingress-404": {
