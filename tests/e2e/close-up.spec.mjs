@@ -44,3 +44,16 @@ test("an embed opens on the close-up that its URL chooses", () => {
     assert.equal(await closeUp.locator(".pod-address, .pod-usage").count(), 0);
   });
 });
+
+test("a link opens a diagram, whose list leads to another and whose objects open by keyboard", () => {
+  const query = { zoom: "diagram:timeline" };
+  return playground.visit({ query, hash: "example=deployment" }, async (page) => {
+    await page.getByRole("button", { name: "Play", exact: true }).click();
+    await see(page, ".inside", "Ready pods");
+    await page.getByRole("combobox", { name: "Diagrams" }).selectOption("diagram:objects");
+    await see(page, ".inside", "via ReplicaSet");
+    await assertAccessible(page);
+    await page.getByRole("button", { name: "deployment/storefront" }).press("Enter");
+    await page.locator("#inspect-zoom").waitFor();
+  });
+});

@@ -86,8 +86,11 @@ fn pod(source: Source<'_>, key: &Key) -> Party {
     let Some(object) =
         objects_with_prefix(source.cx.pictures.keys(), Resource::PODS, "").find(is_meant)
     else {
-        let (slot, look) = (SYSTEM_COLOUR, PodDisplayState::Unknown);
-        return Party::Pod(PodMark { name: key.name().into(), slot, look }, SmolStr::default());
+        let look = PodDisplayState::Unknown;
+        return Party::Pod(
+            PodMark { name: key.name().into(), slot: SYSTEM_COLOUR, look },
+            SmolStr::default(),
+        );
     };
     Party::Pod(
         PodMark { name: short_name(source, &object), ..source.mark(&object) },

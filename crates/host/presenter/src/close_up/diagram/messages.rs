@@ -213,7 +213,8 @@ fn merged(all: Vec<Found>) -> Vec<Exchange> {
         };
         let turn = kept.iter().rposition(is_turn).unwrap_or(0);
         let is_like = |old: &&mut Found| {
-            let (one, other) = (&old.exchange, &new.exchange);
+            let one = &old.exchange;
+            let other = &new.exchange;
             old.gist == new.gist && one.from == other.from && one.outcome == other.outcome
         };
         let is_own = is_person(&new.exchange.from);

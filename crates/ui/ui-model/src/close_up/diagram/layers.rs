@@ -86,7 +86,8 @@ mod tests {
     use super::*;
 
     fn edges(all: &[(usize, usize)]) -> Vec<Edge> {
-        let (relation, presence) = (Relation::Names, Presence::Kept);
+        let relation = Relation::Names;
+        let presence = Presence::Kept;
         let edge = |&(from, to)| Edge { from, to, relation, label: "".into(), presence };
         all.iter().map(edge).collect()
     }

@@ -125,7 +125,8 @@ impl Facts {
         let is_known = self.0.iter().any(|it| it.name == name && it.value == value);
         if !["", "<none>"].contains(&value) && !is_known {
             let is_bad = matches!(value, "Pending" | "<pending>" | "Failed" | "Lost");
-            let (name, value) = (name.into(), value.into());
+            let name = name.into();
+            let value = value.into();
             self.0.push(Fact { name, value, before: None, is_bad, is_status: false, share: None });
         }
     }

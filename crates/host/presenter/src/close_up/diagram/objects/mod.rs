@@ -64,7 +64,8 @@ pub(super) fn of(
         let vertex = Vertex { id: id.clone(), presence, is_missing: false, facts, pods };
         let owner = is_pod.then(|| workload(object, source.cx.pictures.keys()));
         let is_like = |at: &usize| {
-            let (other, (ids, others_owner)) = (&graph.vertices[*at], &members[*at]);
+            let other = &graph.vertices[*at];
+            let (ids, others_owner) = &members[*at];
             owner.is_some()
                 && owner == *others_owner
                 && (other.presence, &other.facts) == (presence, &vertex.facts)
@@ -112,7 +113,8 @@ fn add_edges(
         let is_missing = link.may_dangle && now.unread == 0 && place(&members, named).is_none();
         if is_missing && !hides_causes && members.len() < VERTICES_MAX && is_wanted(diagram, named)
         {
-            let (facts, pods) = (Vec::new(), Vec::new());
+            let facts = Vec::new();
+            let pods = Vec::new();
             let presence = if presence == Presence::Gone { presence } else { Presence::Kept };
             graph.vertices.push(Vertex { id: named.clone(), presence, is_missing, facts, pods });
             members.push(vec![named.clone()]);
